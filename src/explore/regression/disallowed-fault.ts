@@ -17,7 +17,6 @@ import {
 } from '../../simulator/faults/service-faults.ts'
 import { affectsOnlyMessages, faultTraits } from '../../simulator/faults/traits.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
-import { Network } from '../../simulator/network/network.ts'
 import { findAffectedNode, getFaultKind } from '../../simulator/simulation/faults/fault-log.ts'
 import { listJitterFaults } from '../../simulator/simulation/scenario/jitter.ts'
 import {
@@ -30,9 +29,7 @@ import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
 import { allowedFaults } from '../batch.ts'
 import { AllowedFaults, listPrograms } from '../guided/allowed-faults.ts'
-
-/** The draw for which a latency sampler returns its maximum. */
-const highestDraw = 0xffff_ffff
+import { findExcess, LinkTable } from '../pins/link-table.ts'
 
 /** Describes the first fault of a plan that its scenario does not allow, if there is one. */
 export function findDisallowedFault(scenario: Scenario, plan: Plan): string | undefined {
@@ -49,12 +46,11 @@ export function findDisallowedFault(scenario: Scenario, plan: Plan): string | un
 }
 
 class DeclaredFaults {
-  private readonly scenario: Scenario
   private readonly origins: FaultOrigins
   private readonly services: ServiceFaultSettings[]
   /** The listed faults, and those that the generators draw for the seed and for the searches. */
   private readonly examples: Fault[]
-  private readonly network: Network
+  private readonly links: LinkTable
   private readonly isJitterRun: boolean
   private readonly canLose: boolean
   private readonly canDelay: boolean
@@ -65,10 +61,9 @@ class DeclaredFaults {
     const locations = getNodeLocations(scenario)
     const jitter = listJitterFaults(scenario, seed)
     const { sampled, origins } = new AllowedFaults(scenario)
-    this.scenario = scenario
     this.origins = origins
     this.services = scenario.faults.filter(isServiceFaults).map(({ service }) => service)
-    this.network = new Network(nodes, scenario.network, 'limits', Object.values(locations))
+    this.links = new LinkTable(scenario, 'possible')
     this.isJitterRun = jitter.length > 0
     this.examples = [
       ...scenario.faults.filter((source) => 'fault' in source),
@@ -104,15 +99,15 @@ class DeclaredFaults {
   describeDisallowedPin({ from, to, arrivals, over }: Pin): string | undefined {
     // These pins may record the effect of another fault.
     if (over !== undefined || this.services.length > 0) return undefined
-    const message = `a message from ${from} to ${to}`
-    if (arrivals.length === 0) return this.canLose ? undefined : `lose ${message}`
-    if (arrivals.length > 1 && !this.canDuplicate) return `duplicate ${message}`
-    const nodes = Object.keys(this.scenario.nodes)
-    const link = this.network.getBehaviour(nodes.indexOf(from), nodes.indexOf(to))
-    const delay = Math.min(...arrivals)
-    return this.canDelay || delay <= link.latency(highestDraw)
-      ? undefined
-      : `delay ${message} by ${formatTime(delay)}`
+    const delayMax = this.canDelay ? Infinity : this.links.get({ from, to }).latencyMax
+    const bounds = {
+      canLose: this.canLose,
+      delayMax,
+      copyDelayMax: this.canDuplicate ? Infinity : -1,
+    }
+    const excess = findExcess(bounds, arrivals)
+    const amount = excess === 'delay' ? ` by ${formatTime(arrivals[0]!)}` : ''
+    return excess && `${excess} a message from ${from} to ${to}${amount}`
   }
 
   private isServiceFault({ kinds, nodes, lastFor }: ServiceFaultSettings, fault: Fault): boolean {

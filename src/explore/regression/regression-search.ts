@@ -27,6 +27,7 @@ import { supportsSteps } from '../steps/step.ts'
 import { listTimedFaults, type NamedSend } from './named-sends.ts'
 import { compareMilestones, comparePrefixHashes } from './saved-path.ts'
 import { ScheduledRun } from './scheduled-run.ts'
+import { skipLatePins } from './skipped-faults.ts'
 import { StepReplay } from './step-replay.ts'
 import { Variations } from './variations.ts'
 
@@ -150,6 +151,9 @@ export class RegressionSearch {
     const run = this.simulate(scenario, plan)
     const violation = findViolation(run, failure)
     if (violation === undefined) return null
+    // When it delayed a message, the run could not foresee `sim.endFaults()`.
+    const restricted = skipLatePins(scenario, run, this.watchdog)
+    if (restricted !== null) return this.confirm(scenario, restricted.plan, failure)
     const { network } = plan
     if (network === undefined || violation.at <= (failure.plan.until ?? Infinity)) return run
     // After its end, a shrunk plan may lack operations that the property presupposes. It would then

@@ -2,12 +2,10 @@
 // one with the same name and count got in the saved run; those that are new get fresh values.
 //
 // Invariants: a timer stays within the range that the code asks for now; a message that has moved
-// past `healAt` is not disturbed; and `toPlan` lists every decision, so that a failure is replayed,
-// shrunk and explained without this class.
+// past the end of the faults is not disturbed; and `toPlan` lists every decision, so that a failure is
+// replayed, shrunk and explained without this class.
 
 import type { Micros } from '../../simulator/kernel/time.ts'
-import { getLatencyRange } from '../../simulator/network/latency.ts'
-import { defaultLink } from '../../simulator/network/link.ts'
 import type { AnyMessage, Delay, NodeId } from '../../simulator/node/context.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -32,6 +30,8 @@ import {
   toPin,
 } from '../../simulator/simulation/transport/pinned-network.ts'
 import { nameMessage } from '../../simulator/trace/calls/names.ts'
+import { getFaultsEnd, indexLinkPins, restrictPin } from '../pins/late-pins.ts'
+import { LinkTable } from '../pins/link-table.ts'
 import { createDrawQueues, DrawNamer, NumberQueues, ReorderedRandom } from './named-draws.ts'
 import type { Schedule } from './schedule.ts'
 
@@ -51,6 +51,7 @@ export class ScheduledRun {
   /** The pins of this run, numbered by its own messages and timers. */
   private readonly pins: Pin[] = []
   private readonly timerPins: TimerPin[] = []
+  private links: LinkTable | undefined
 
   /** @param scenario The variant for the plan's parameters. */
   constructor(
@@ -74,13 +75,10 @@ export class ScheduledRun {
       },
     })
     const { nodes } = this.simulation
-    const linkPins = (plan.network?.pins ?? plan.pins ?? []).filter(
-      ({ over }) => over === undefined,
-    )
     this.positions =
       Object.keys(schedule.messages).length > 0 ? new NumberQueues(schedule.messages) : null
     this.timerDelays = new NumberQueues(schedule.timers)
-    this.savedPins = new Map(linkPins.map((pin) => [formatPinKey(pin), pin]))
+    this.savedPins = indexLinkPins(plan)
     this.savedTimers = new PinnedTimers(plan.timers ?? [], nodes)
     this.messageCounts = new LinkMessageCounter(nodes.length)
     this.replaceStreams(schedule, namer)
@@ -135,7 +133,7 @@ export class ScheduledRun {
     const saved = this.savedPins.get(
       formatPinKey({ from: nodes[from], to: nodes[to], nth: position }),
     )
-    const pin = saved !== undefined && this.allowsPin(saved, from, to) ? saved : null
+    const pin = saved === undefined ? null : this.restrictToFaults(saved)
     if (!plan.network) return pin
     if (pin !== null) this.pins.push({ ...pin, nth })
     const { latency, keepsLinks } = plan.network
@@ -145,17 +143,12 @@ export class ScheduledRun {
     return keepsLinks ? keepLinkOrder(decision, network, from, to, now) : decision
   }
 
-  /** Once the faults have ended, a message gets only what its link can do by itself. */
-  private allowsPin({ arrivals, damage }: Pin, from: number, to: number): boolean {
+  private restrictToFaults(pin: Pin): Pin | null {
     const { scenario, now, components } = this.simulation
-    if (scenario.healAt === null) return true
-    const { latency, loss, duplication, corruption } = { ...defaultLink, ...scenario.network }
-    const [, latencyMax] = getLatencyRange(components.network.getOwnLatency(from, to) ?? latency)
-    const deadline = Math.max(now, scenario.healAt) + latencyMax
-    if (arrivals.some((delay) => now + delay > deadline)) return false
-    if (now < scenario.healAt) return true
-    if (damage !== undefined) return corruption > 0
-    return arrivals.length === 1 || (arrivals.length === 0 ? loss : duplication) > 0
+    const healTime = components.clusterEvents.healedAt ?? scenario.healAt
+    if (healTime === null) return pin
+    this.links ??= new LinkTable(scenario, 'possible')
+    return restrictPin(pin, this.links.get(pin), now, getFaultsEnd(scenario, healTime))
   }
 
   private decideDelay(

@@ -4,6 +4,7 @@ import { extendsAnyFault, isRecovery } from '../../simulator/faults/recovery.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { indexLinkPins, mayEndFaults } from '../pins/late-pins.ts'
 import { SteeringLimits } from '../steps/steering-limits.ts'
 import type { ControlCheck, FailingPlan } from './control-check.ts'
 import type { ScenarioLimits } from './scenario-limits.ts'
@@ -92,40 +93,35 @@ export class BestPlan {
     const { at } = violation
     if (!this.context.control.allows({ plan: this.plan, at: this.violationTime }, { plan, at }))
       return null
-    if (this.movesPinsOutOfFault(plan) || this.movesPinsPastHealing(plan)) return null
+    if (this.addsDisallowedPins(plan, at)) return null
     this.context.onImproved(plan)
     return at
   }
 
   /**
-   * Pins take the place of a prescribed `degrade`. They count messages, so a removal may shift one to
-   * a message that is sent before or after that fault.
+   * Pins count messages, so a removal may shift one past the end of the faults, or out of the
+   * prescribed `degrade` whose place it has taken. Otherwise a pin may exceed what steering would
+   * choose, because it may record the effect of any fault.
    */
-  private movesPinsOutOfFault(candidate: Plan): boolean {
+  private addsDisallowedPins(candidate: Plan, violationTime: Micros): boolean {
     const { scenario, trials } = this.context
     const isDegraded = scenario.faults.some((each) => 'at' in each && each.fault.type === 'degrade')
-    if (!isDegraded || !this.plan.network || !candidate.network?.pins.length) return false
-    this.pinLimits ??= new SteeringLimits(scenario)
-    const isAllowed = (plan: Plan) => {
-      const run = trials.simulate(plan, { recordSent: true })
-      return run !== null && this.pinLimits!.allowsPins(run)
-    }
-    return !isAllowed(candidate) && isAllowed(this.plan)
-  }
-
-  /** Likewise, a pin may shift past `healAt`, where it would keep correct code from its goal. */
-  private movesPinsPastHealing(candidate: Plan): boolean {
-    const { scenario, trials, control } = this.context
-    const hasPins = ({ network, pins }: Plan) => Boolean((network?.pins ?? pins)?.length)
-    if (!control.isLiveness || scenario.healAt === null) return false
-    if (!hasPins(this.plan) || !hasPins(candidate)) return false
+    if (!isDegraded && !mayEndFaults(scenario, violationTime)) return false
+    const pins = [...indexLinkPins(candidate).values()]
+    // The first pinned network repeats the run as it was.
+    if (pins.length === 0 || (candidate.network && !this.plan.network)) return false
     const limits = (this.pinLimits ??= new SteeringLimits(scenario))
+    if (!pins.some((pin) => limits.isDisturbance(pin) || pin.damage !== undefined)) return false
     const countPins = (plan: Plan) => {
       const run = trials.simulate(plan, { recordSent: true })
-      return run === null ? 0 : limits.countPinsAfterHealing(run)
+      const disallowed = run === null ? [] : limits.listDisallowedPins(run)
+      const late = disallowed.filter(({ isLate }) => isLate).length
+      return { late, hasAny: isDegraded && disallowed.length > 0 }
     }
-    const count = countPins(candidate)
-    return count > 0 && count > countPins(this.plan)
+    const after = countPins(candidate)
+    if (after.late === 0 && !after.hasAny) return false
+    const before = countPins(this.plan)
+    return after.late > before.late || (after.hasAny && !before.hasAny)
   }
 
   /** Whether a longer fault could cause the failure by itself. `healAt` ends faults in time. */

@@ -20,7 +20,6 @@ import { Random } from '../../simulator/kernel/random.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import { getLatencyRange } from '../../simulator/network/latency.ts'
 import { defaultLink } from '../../simulator/network/link.ts'
-import { Network } from '../../simulator/network/network.ts'
 import { getFaultContext, getNodeLocations } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type {
@@ -28,6 +27,7 @@ import type {
   PinnedNetwork,
   SentMessage,
 } from '../../simulator/simulation/transport/pinned-network.ts'
+import { LinkTable } from '../pins/link-table.ts'
 
 /**
  * Returns the pause before a pre-generated client operation (its `after` field) in µs, if it has
@@ -97,8 +97,7 @@ export class ScenarioLimits {
   private readonly thinkTimeMins = new Map<string, Micros>()
   private readonly startTimeMins = new Map<string, Micros>()
   readonly origins: FaultOrigins
-  private readonly nodes: string[]
-  private readonly links: Network
+  readonly links: LinkTable
   /** The latency range of links that have no latency of their own. */
   private readonly latencyRange: Span
   /** Whether some link has its own latency or delivers in order. */
@@ -110,8 +109,7 @@ export class ScenarioLimits {
     const locations = Object.values(getNodeLocations(scenario))
     const generators = faults.filter((source) => 'generate' in source)
     this.origins = new FaultOrigins(generators, getFaultContext(scenario))
-    this.nodes = Object.keys(scenario.nodes)
-    this.links = new Network(this.nodes, network, 'limits', locations)
+    this.links = new LinkTable(scenario, 'likely')
     this.latencyRange = getLatencyRange(network.latency ?? defaultLink.latency)
     this.hasSpecialLinks =
       network.topology !== undefined ||
@@ -148,10 +146,8 @@ export class ScenarioLimits {
 
   /** Whether a pin (a message's fixed arrival times) may be replaced by `variant`. */
   allowsPin(current: Pin, variant: Pin): boolean {
-    const from = this.nodes.indexOf(current.from)
-    const to = this.nodes.indexOf(current.to)
-    const latency = this.links.getOwnLatency(from, to)
-    const range = latency === null ? this.latencyRange : getLatencyRange(latency)
+    const { latencyMin, latencyMax } = this.links.get(current)
+    const range: Span = [latencyMin, latencyMax]
     return (
       variant.arrivals.length < current.arrivals.length ||
       variant.arrivals.every((delay, copy) => isNoFurtherOut(delay, current.arrivals[copy]!, range))

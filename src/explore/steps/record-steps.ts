@@ -3,7 +3,7 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { PinnedTimers } from '../../simulator/simulation/scenario/timer-pins.ts'
 import { type Run, Simulation } from '../../simulator/simulation/simulation.ts'
 import type { SentMessage } from '../../simulator/simulation/transport/pinned-network.ts'
-import { getLatencyBounds } from './steering-limits.ts'
+import { LinkTable } from '../pins/link-table.ts'
 import { type StepList, toStepName } from './step.ts'
 import { type StepInput, StepTracker, type UntrackedFeature } from './step-tracker.ts'
 
@@ -62,11 +62,11 @@ export function trackSteps(
     Object.assign(toStepName(input), { id, at, delay: at - (findStart(input) ?? at), draws }),
   )
   const delivered = new Set(tracker.taken.map(({ input }) => input))
+  const links = new LinkTable(scenario, 'likely')
   const losses = [...tracker.messages.values()].filter((tracked) => {
     const departure = sent.get(tracked.key)
     if (departure === undefined || delivered.has(tracked)) return false
-    const { from, to } = tracked.sent
-    const [, latencyMax] = getLatencyBounds(scenario, simulation.components.network, from, to)
+    const { latencyMax } = links.get(departure)
     return departure.arrivals.length === 0 || departure.at + latencyMax < run.endedAt
   })
   const names = [...new Set(tracker.listInputs().map(({ name }) => name))]

@@ -3,72 +3,41 @@
 
 import { getOrCreate, groupBy } from '../../simulator/data/collections.ts'
 import type { Fault, TimedFault } from '../../simulator/faults/fault.ts'
-import type { Span } from '../../simulator/faults/generator.ts'
 import { faultTraits, getDuration } from '../../simulator/faults/traits.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
-import {
-  createLatencySampler,
-  getLatencyRange,
-  type Latency,
-} from '../../simulator/network/latency.ts'
-import { defaultLink } from '../../simulator/network/link.ts'
-import { Network } from '../../simulator/network/network.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
-import { getNodeLocations } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { formatPinKey, type Pin } from '../../simulator/simulation/transport/pinned-network.ts'
-import { highDraw } from '../guided/allowed-deliveries.ts'
 import { AllowedFaults } from '../guided/allowed-faults.ts'
 import { OutageLimiter } from '../guided/outage-limiter.ts'
+import { getFaultsEnd, indexLinkPins, restrictPin } from '../pins/late-pins.ts'
+import {
+  type DeliveryBounds,
+  findExcess,
+  getLatencyMax,
+  type LinkTraits,
+} from '../pins/link-table.ts'
 import { ScenarioLimits } from '../shrink/scenario-limits.ts'
 import { type StepList, toStepKey } from './step.ts'
 
-/** What a link does without faults. */
-interface LinkTraits {
-  readonly latencyMin: Micros
-  readonly latencyMax: Micros
-  readonly isLossy: boolean
-  readonly duplicates: boolean
-  readonly isFifo: boolean
+export interface DisallowedPin {
+  readonly pin: Pin
+  /** Whether it disturbs its message after the faults have ended. */
+  readonly isLate: boolean
 }
 
 /** What may happen to one message. */
-export interface Allowance {
+export interface Allowance extends DeliveryBounds {
   readonly link: LinkTraits
-  readonly canLose: boolean
-  readonly delayMax: Micros
-  /** The longest delay of a further copy; −1 if there may be none. */
-  readonly copyDelayMax: Micros
   /** Counts the delays of its copies towards the outages of its link. */
   use(arrivals: readonly Micros[]): void
 }
 
 /** Whether a message may have these delays, one for each copy. */
-export function allowsArrivals(
-  { link, canLose, delayMax, copyDelayMax }: Allowance,
-  arrivals: readonly Micros[],
-): boolean {
-  const isInTime = (delay: Micros, copy: number) =>
-    delay >= link.latencyMin && delay <= (copy === 0 ? delayMax : copyDelayMax)
-  return arrivals.length === 0 ? canLose : arrivals.every(isInTime)
-}
-
-/** The range of a link's latency without faults. An unbounded one ends at a high percentile. */
-export function getLatencyBounds(
-  scenario: Scenario,
-  network: Network,
-  from: number,
-  to: number,
-): Span {
-  return boundLatency(
-    network.getOwnLatency(from, to) ?? scenario.network.latency ?? defaultLink.latency,
-  )
-}
-
-function boundLatency(latency: Latency): Span {
-  const [min, max] = getLatencyRange(latency)
-  return [min, max === Infinity ? createLatencySampler(latency)(highDraw) : max]
+export function allowsArrivals(allowance: Allowance, arrivals: readonly Micros[]): boolean {
+  const isEarly = arrivals.some((delay) => delay < allowance.link.latencyMin)
+  return !isEarly && findExcess(allowance, arrivals) === undefined
 }
 
 /** A `degrade` fault that a scenario prescribes, and the period in which it is sure to be in effect. */
@@ -96,9 +65,7 @@ export class SteeringLimits {
   private readonly boundsLosses: boolean
   private readonly allowed: AllowedFaults
   private readonly nodes: readonly NodeId[]
-  private readonly network: Network
   private readonly degradations: readonly Degradation[]
-  private readonly links = new Map<number, LinkTraits>()
   private readonly messageClasses = new Map<string, number>()
 
   /**
@@ -112,8 +79,6 @@ export class SteeringLimits {
     this.allowed = new AllowedFaults(scenario)
     this.degradations = listDegradations(scenario)
     this.nodes = Object.keys(scenario.nodes)
-    const locations = Object.values(getNodeLocations(scenario))
-    this.network = new Network(this.nodes, scenario.network, 'limits', locations)
   }
 
   /** Whether any message may be lost or late. */
@@ -133,8 +98,7 @@ export class SteeringLimits {
     )
     return timeouts.some(({ node, delay }) =>
       this.nodes.some(
-        (from, index) =>
-          from !== node && this.getLink(index, this.nodes.indexOf(node)).latencyMax > delay,
+        (from) => from !== node && this.declared.links.get({ from, to: node }).latencyMax > delay,
       ),
     )
   }
@@ -153,7 +117,7 @@ export class SteeringLimits {
   ): Allowance {
     const from = this.nodes.indexOf(route.from)
     const to = this.nodes.indexOf(route.to)
-    const link = this.degrade(this.getLink(from, to), route, sentAt)
+    const link = this.degrade(this.declared.links.get(route), route, sentAt)
     const { latencyMax } = link
     const losesFreely = link.isLossy && !this.boundsLosses
     const limits = this.allowed.deliveries.getLimits(from, to)
@@ -178,7 +142,7 @@ export class SteeringLimits {
 
   /** Whether a pin loses, duplicates or delays its message, and does not only choose its latency. */
   isDisturbance({ from, to, arrivals }: Pick<Pin, 'from' | 'to' | 'arrivals'>): boolean {
-    const { latencyMax } = this.getLink(this.nodes.indexOf(from), this.nodes.indexOf(to))
+    const { latencyMax } = this.declared.links.get({ from, to })
     return arrivals.length !== 1 || arrivals[0]! > latencyMax
   }
 
@@ -218,33 +182,26 @@ export class SteeringLimits {
   }
 
   /** Whether the scenario allows what the pins did in a run with `recordSent`. */
-  allowsPins({ plan, sent }: Run): boolean {
-    const outages = this.createOutageLimiter()
-    this.countExcessFaults(plan.faults, outages)
-    const pins = new Map(plan.network?.pins.map((pin) => [formatPinKey(pin), pin]))
-    return sent!.every((each) => {
-      const allowance = this.getAllowance(outages, each, each.message.type, each.at)
-      const arrivals = pins.get(formatPinKey(each))?.arrivals ?? [allowance.link.latencyMin]
-      if (!allowsArrivals(allowance, arrivals)) return false
-      allowance.use(arrivals)
-      return true
-    })
+  allowsPins(run: Run): boolean {
+    return this.listDisallowedPins(run).length === 0
   }
 
-  /** Counts the pins that disturb a message after `healAt`, in a run with `recordSent`. */
-  countPinsAfterHealing({ plan, sent }: Run): number {
-    const healAt = this.scenario.healAt ?? Infinity
-    const pins = new Map((plan.network?.pins ?? plan.pins)?.map((pin) => [formatPinKey(pin), pin]))
-    return sent!.filter((each) => {
+  /** Lists the pins of a run with `recordSent` that exceed the allowance of their messages. */
+  listDisallowedPins({ plan, sent, healedAt }: Run): DisallowedPin[] {
+    const outages = this.createOutageLimiter()
+    this.countExcessFaults(plan.faults, outages)
+    const pins = indexLinkPins(plan)
+    const end = healedAt === undefined ? null : getFaultsEnd(this.scenario, healedAt)
+    return sent!.flatMap((each) => {
+      const allowance = this.getAllowance(outages, each, each.message.type, each.at)
       const pin = pins.get(formatPinKey(each))
-      if (pin === undefined) return false
-      const { from, to, arrivals } = pin
-      const link = this.getLink(this.nodes.indexOf(from), this.nodes.indexOf(to))
-      const timeToHeal = Math.max(0, healAt - each.at)
-      if (arrivals.some((delay) => delay > timeToHeal + link.latencyMax)) return true
-      if (timeToHeal > 0) return false
-      return arrivals.length === 0 ? !link.isLossy : arrivals.length > 1 && !link.duplicates
-    }).length
+      if (pin !== undefined) {
+        const isLate = end !== null && restrictPin(pin, allowance.link, each.at, end) !== pin
+        if (isLate || !allowsArrivals(allowance, pin.arrivals)) return { pin, isLate }
+      }
+      allowance.use(pin?.arrivals ?? [allowance.link.latencyMin])
+      return []
+    })
   }
 
   /** Adds what the scenario's own `degrade` faults do to a link at some time. */
@@ -258,30 +215,12 @@ export class SteeringLimits {
         ...degraded,
         latencyMax: Math.max(
           degraded.latencyMax,
-          latency === undefined ? 0 : boundLatency(latency)[1],
+          latency === undefined ? 0 : getLatencyMax(latency, 'likely'),
         ),
         isLossy: degraded.isLossy || loss > 0,
         duplicates: degraded.duplicates || duplication > 0,
       }
     }
     return degraded
-  }
-
-  private getLink(from: number, to: number): LinkTraits {
-    const { scenario, network, nodes } = this
-    return getOrCreate(this.links, from * nodes.length + to, () => {
-      const own = scenario.network.links?.[`${nodes[from]}>${nodes[to]}`]
-      const has = (fault: 'loss' | 'duplication') =>
-        network.crossesMachines(from, to) && (own?.[fault] ?? scenario.network[fault] ?? 0) > 0
-      const [latencyMin, latencyMax] = getLatencyBounds(scenario, network, from, to)
-      const { isFifo } = network.getBehaviour(from, to)
-      return {
-        latencyMin,
-        latencyMax,
-        isLossy: has('loss'),
-        duplicates: has('duplication'),
-        isFifo,
-      }
-    })
   }
 }

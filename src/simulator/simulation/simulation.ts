@@ -83,6 +83,8 @@ export interface Run {
    * the run without network randomness.
    */
   readonly sent?: readonly SentMessage[]
+  /** @internal With `recordSent`: when `healAt` or an inline test healed the faults, in µs. */
+  readonly healedAt?: Micros
   /** @internal With `recordCalls`: every call and one-way message, in the order of sending. */
   readonly calls?: readonly Call[]
   /** @internal The faults at calls that took effect. */
@@ -543,7 +545,7 @@ export class Simulation {
     // Only now, because another run resets the databases that the final checks read.
     if (unmetGoals) this.confirmHangs(unmetGoals)
     const hash = recorder.digest()
-    const { faultLog } = this.components.clusterEvents
+    const { faultLog, healedAt } = this.components.clusterEvents
     const found = faultLog?.omitAccepted(checker.violations) ?? checker.violations
     const acceptedFailures = faultLog ? [...faultLog.accepted.values()] : []
     const violations =
@@ -595,6 +597,7 @@ export class Simulation {
       ...(controls && { triggered: controls.injected.filter(({ at }) => at <= this.now) }),
       callbackUses: takeCallbackUses(scenario, recorder.counters.matched),
       ...(sent && { sent: sent.all }),
+      ...(sent && healedAt !== null && { healedAt }),
       ...(calls && { calls }),
       ...(connections.transport.order.hasConcurrentSockets && { hasConcurrentSockets: true }),
       ...(logCandidates.length > 0 && { logCandidates }),

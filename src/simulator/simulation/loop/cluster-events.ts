@@ -83,6 +83,8 @@ export class ClusterEvents implements FaultTarget {
    */
   private latestFaultEntry = -1
   hasHealed = false
+  /** When the faults were first healed, in µs. */
+  healedAt: Micros | null = null
   /** Only an inline test has one. */
   faultLog: FaultLog | null = null
   /** How many faults have had an effect. */
@@ -326,6 +328,7 @@ export class ClusterEvents implements FaultTarget {
   private heal(): void {
     this.beginEvent(kindNumbers.heal, 0, this.injector.hasPermanentFaults ? 'partial' : null)
     this.hasHealed = true
+    this.healedAt ??= this.now
     this.faultCoverage?.onHeal()
     this.observer.cancelConditionalFaults()
     this.injector.heal()
