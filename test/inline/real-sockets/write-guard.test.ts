@@ -148,12 +148,13 @@ describe.each([
     const outcome = await runOnce(
       async (sim) => {
         sim.node('twin', () => net.createServer().listen(port))
+        await sim.sleep(1)
         client.send('flush')
         await sim.sleep(100_000)
       },
       { network: { sharedLocalhost: true } },
     ).then(() => 'passes', String)
-    expect(outcome).toMatch(Client === EmitterClient ? refusal : 'passes')
+    expect(outcome).toMatch(Client === EmitterClient ? refusal : 'two different runs')
     client.open()
     await server.waitForDiscardedWrite()
     await server.expectNoWrites()
