@@ -8,7 +8,8 @@
  *   followers' acknowledgements arrive.
  *
  * Nothing is known about the protocol: the type of message that is broadcast most is taken for the
- * heartbeat, and a server has taken over if it sends one after a broadcast of another type.
+ * heartbeat, and a server has taken over if it sends one after a broadcast of another type. Real
+ * code reports no commits, so there the third turn ends after a short random time.
  */
 
 import { difference } from '../problems/node-lists.ts'
@@ -18,7 +19,9 @@ import { type FaultTrigger, faultTrigger } from '../simulator/faults/trigger.ts'
 import type { Random } from '../simulator/kernel/random.ts'
 import type { Micros } from '../simulator/kernel/time.ts'
 import type { NodeId } from '../simulator/node/context.ts'
+import type { Send } from '../simulator/node/effects.ts'
 import type { SequenceSettings } from './fault-sequences.ts'
+import { nameRealMessage, replyName } from './message-names.ts'
 
 interface Progress {
   /** From 0 to 3, or `null` between two rounds of turns. */
@@ -35,9 +38,11 @@ interface Progress {
   /** Heartbeats, less other broadcasts: a majority vote for the type (Boyer and Moore). */
   lead: number
   latestSend: string
+  /** For real code: the latest send of each server and type. */
+  latestSends: Record<string, Pick<Send, 'to' | 'at'>>
 }
 
-export function createComebacks(settings: SequenceSettings): FaultTrigger {
+export function createComebacks(settings: SequenceSettings, isRealCode = false): FaultTrigger {
   const { targets, crashTargets, timeout, isTolerated } = settings
   /** The most followers with which a leader has no majority. */
   const spare = (targets.length >> 1) - 1
@@ -56,9 +61,10 @@ export function createComebacks(settings: SequenceSettings): FaultTrigger {
     return byTurn[turn!]!
   }
 
-  function lead(progress: Progress, now: Micros): Fault[] {
+  function lead(progress: Progress, now: Micros, random: Random): Fault[] {
     progress.ledAt = now
-    progress.endsAt = now + 3 * timeout
+    const isBrief = isRealCode && progress.turn === 2 && !progress.isOverwritten
+    progress.endsAt = now + (isBrief ? random.int(timeout >> 3, timeout >> 1) : 3 * timeout)
     const connected = [progress.order[progress.turn! % 2]!, ...listFollowers(progress)]
     return [heal(), ...omit(connected).map(cutOff)]
   }
@@ -70,7 +76,7 @@ export function createComebacks(settings: SequenceSettings): FaultTrigger {
     const repeats = progress.isOverwritten && isTolerated('duplicates')
     const copies = { from: listFollowers(progress), to: [leader], duplicate: true }
     return [
-      ...lead(progress, now),
+      ...lead(progress, now, random),
       ...(repeats ? [3, 6, 9] : []).map((delay) =>
         delayMessages({ ...copies, by: delay * timeout }),
       ),
@@ -100,8 +106,26 @@ export function createComebacks(settings: SequenceSettings): FaultTrigger {
     ]
   }
 
+  /** Returns the type of a message that continues a broadcast, and otherwise `null`. */
+  function findBroadcast(progress: Progress, { from, to, at, message }: Send): string | null {
+    if (!isRealCode) {
+      const { latestSend } = progress
+      progress.latestSend = `${from} ${message.type} ${at}`
+      return progress.latestSend === latestSend && targets.includes(from) ? message.type : null
+    }
+    const type = targets.includes(from) && targets.includes(to) ? nameRealMessage(message) : null
+    if (type === null || type === replyName) return null
+    // During a turn, a server may have a connection to only one other.
+    if (progress.turn !== null) return type
+    const latest = progress.latestSends[`${from} ${type}`]
+    progress.latestSends[`${from} ${type}`] = { to, at }
+    // Each copy may first have to wait for its connection.
+    return latest && latest.to !== to && at - latest.at < timeout >> 4 ? type : null
+  }
+
   return faultTrigger('two leaders take turns', {
-    onSend({ from, at, message: { type } }, { random, memory, latest }) {
+    onSend(send, { random, memory, latest }) {
+      const { from, at } = send
       memory.progress ??= {
         turn: null,
         order: [],
@@ -112,11 +136,12 @@ export function createComebacks(settings: SequenceSettings): FaultTrigger {
         heartbeat: '',
         lead: 0,
         latestSend: '',
+        latestSends: {},
       } satisfies Progress
       const progress = memory.progress as Progress
-      const { turn, order, ledAt, candidates, latestSend } = progress
-      progress.latestSend = `${from} ${type} ${at}`
-      const isBroadcast = progress.latestSend === latestSend && targets.includes(from)
+      const { turn, order, ledAt, candidates } = progress
+      const type = findBroadcast(progress, send)
+      const isBroadcast = type !== null
       if (turn === null && isBroadcast) {
         if (progress.lead === 0) progress.heartbeat = type
         progress.lead += type === progress.heartbeat ? 1 : -1
@@ -132,7 +157,7 @@ export function createComebacks(settings: SequenceSettings): FaultTrigger {
           // Of three servers, either of the two that are connected may win.
           order[order.indexOf(from)] = order[turn % 2]!
           order[turn % 2] = from
-          return lead(progress, at)
+          return lead(progress, at, random)
         }
       } else if (turn > 0 && output?.node === order[turn % 2] && output!.at > ledAt)
         progress.endsAt = Math.min(progress.endsAt, turn === 2 ? at : at + (timeout >> 3))

@@ -181,6 +181,8 @@ interface FaultSettings {
   readonly survivesMinority: boolean
   /** Whether the run is rough, in which case `createRoughFaults` disturbs its links. */
   readonly isRough?: boolean
+  /** Whether the targets are async code or programs, which report no outputs and may use sockets. */
+  readonly isRealCode?: boolean
 }
 
 const countMinority = (nodes: readonly NodeId[]) => (nodes.length - 1) >> 1
@@ -194,12 +196,14 @@ export function listCrashTargets(
 }
 
 export function createFaults(profile: FaultProfile, settings: FaultSettings): FaultSource[] {
-  const sources = listSources(profile, settings)
+  const sources = listSources(profile, settings).map((source) =>
+    settings.isRealCode && 'trigger' in source ? { ...source, isBuiltIn: true } : source,
+  )
   return settings.tolerates.powerLoss === false ? sources.map(replacePowerLoss) : sources
 }
 
 function listSources(profile: FaultProfile, settings: FaultSettings): FaultSource[] {
-  const { targets, timeout, stableAt, tolerates, isRough } = settings
+  const { targets, timeout, stableAt, tolerates, isRough, isRealCode } = settings
   if (profile === 'none') return []
   if (profile === 'minority-down') return [crashMinority(targets, countMinority(targets), stableAt)]
   const crashTargets = listCrashTargets(targets, tolerates)
@@ -212,11 +216,12 @@ function listSources(profile: FaultProfile, settings: FaultSettings): FaultSourc
   }
   const isTolerated = (kind: keyof Tolerance) => tolerates[kind] !== false
   const drift = typeof tolerates.clockDrift === 'number' ? tolerates.clockDrift : percent(10)
-  if (profile === 'split-votes') return targets.length < 3 ? [] : createSplitVotes(targets, timeout)
+  if (profile === 'split-votes')
+    return targets.length < 3 ? [] : createSplitVotes(targets, timeout, isRealCode)
   if (profile === 'comebacks')
     return targets.length < 3
       ? []
-      : [createComebacks({ targets, crashTargets, timeout, drift, isTolerated })]
+      : [createComebacks({ targets, crashTargets, timeout, drift, isTolerated }, isRealCode)]
   if (profile === 'sequences') {
     if (targets.length === 1) return []
     return [createFaultSequences({ targets, crashTargets, timeout, drift, isTolerated })]

@@ -36,7 +36,10 @@ export interface Adapter<Value = string> {
    * `false` leaves its outcome open.
    */
   readonly submit: (value: Value, item: string) => unknown
-  /** Returns the items that the replica holds or has applied; for consensus, its decision, if any. */
+  /**
+   * Returns the items that the replica holds or has applied; for consensus, its decision, if any.
+   * The followers of a log may throw instead.
+   */
   readonly read: (value: Value) => unknown
   /** For `sync`: removes an item that `read` has just returned. It is acknowledged like `submit`. */
   readonly remove?: (value: Value, item: string) => unknown

@@ -2,8 +2,15 @@
 // suites for handler nodes, but are inline tests: the body submits items and polls the replicas
 // while faults last, and then waits until the replicas have caught up and accept new items.
 
-import { createFaults, type FaultProfile, listProfiles } from '../../conformance/fault-profiles.ts'
+import {
+  createFaults,
+  type FaultProfile,
+  hasTurns,
+  listGuidedProfiles,
+  listProfiles,
+} from '../../conformance/fault-profiles.ts'
 import { nameServers } from '../../conformance/suite.ts'
+import { type Diagnostic, emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import type { Random } from '../../simulator/kernel/random.ts'
 import { formatTime, type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
 import { uniform } from '../../simulator/network/latency.ts'
@@ -50,6 +57,16 @@ type Operation = { readonly after: Micros; readonly at: string } & (
 
 /** How often each replica is read while faults last. */
 const pollCount = 40
+
+/** The profiles with turns follow the protocol's elections, so their lengths in timeouts are fixed. */
+const turnTimeouts = { outage: 5, faults: 30 }
+
+const unreadFollowers: Diagnostic = {
+  code: 'not-explored',
+  subject: 'followers',
+  message:
+    "the followers refuse reads, so only the leaders' logs were checked. To check all logs, let read return what each replica has applied.",
+}
 
 /**
  * Tests a library, as async code or as a program, against the promises of a problem: `'sync'` for
@@ -98,13 +115,28 @@ export function checkConformance<Value = string>(
   const profiles = listProfiles(tolerates, !isSync).reverse()
   // These suites run fewer seeds, and only this profile shows that a quorum is too large.
   if (!isSync) profiles.push('minority-down', 'minority-down')
+  const isOrdered = [network, ...Object.values(network?.links ?? {})].some(
+    (link) => link?.order === 'fifo',
+  )
+  const turnProfiles = listGuidedProfiles(tolerates, true, problem === 'replicated-log')
+    .filter(hasTurns)
+    // It holds heartbeats back, so that other messages overtake them.
+    .filter((profile) => !(isOrdered && profile === 'comebacks'))
   const { faults = profiles, outage = [5, 1, 20], delay = [0, 0.05, 0.3] } = swarm ?? {}
-  is.list(is.oneOf([...new Set(profiles)]))(faults, 'swarm.faults of checkConformance()')
+  is.list(is.oneOf([...new Set([...profiles, ...turnProfiles])]))(
+    faults,
+    'swarm.faults of checkConformance()',
+  )
 
   const getVariant = (parameters: Parameters): Variant => {
     const profile = parameters.faults as FaultProfile
-    const outageMax = Math.ceil(Number(parameters.outage) * timeout)
-    const stableAt = Math.max(20 * timeout, 3 * outageMax)
+    const outageMax = Math.ceil(
+      (hasTurns(profile) ? turnTimeouts.outage : Number(parameters.outage)) * timeout,
+    )
+    const stableAt = Math.max(
+      (hasTurns(profile) ? turnTimeouts.faults : 20) * timeout,
+      3 * outageMax,
+    )
     const hasLateMessages =
       tolerates.delays !== false && ['late', 'sequences', 'all'].includes(profile)
     return {
@@ -143,7 +175,8 @@ export function checkConformance<Value = string>(
     (parameters) => {
       const variant = getVariant(parameters)
       const { nodes, profile, faultUnit, stableAt, settledAt, pollInterval } = variant
-      const hasServer = checked.server !== undefined && profile !== 'minority-down'
+      const hasServer =
+        checked.server !== undefined && profile !== 'minority-down' && !hasTurns(profile)
       const targets = hasServer ? [...nodes, 'server'] : nodes
       return {
         faults: createFaults(profile, {
@@ -152,6 +185,7 @@ export function checkConformance<Value = string>(
           stableAt,
           tolerates,
           survivesMinority: !isSync,
+          isRealCode: true,
         }),
         ...(profile !== 'minority-down' && { healAt: stableAt }),
         // Twice what the body can take.
@@ -218,10 +252,12 @@ async function runSuite(
     )
   }
   const checkReads = () => {
-    const silent = running.find((name) => !replicas.reads.has(name))
+    const readable = replicas.listReadable(running)
+    if (readable.length < running.length) emitDiagnostic(unreadFollowers)
+    const silent = readable.find((name) => !replicas.reads.has(name))
     if (silent === undefined)
       return replicas.model.checkEnd(
-        new Map(running.map((name) => [name, replicas.reads.get(name)!])),
+        new Map(readable.map((name) => [name, replicas.reads.get(name)!])),
       )
     return createStall(
       'read',

@@ -23,6 +23,15 @@ export type RequestKind = 'submit' | 'remove' | 'read'
 /** The characters of a read in the timeline. */
 const readLength = 200
 
+/** A replica that refuses fewer reads in a row may still be looking for its leader. */
+const lastingRefusalsMin = 10
+
+/** Whether a request has found no server or has timed out, which is no refusal by the server. */
+function isUnanswered(error: unknown): boolean {
+  const { name, code, cause } = Object(error)
+  return /ECONNREFUSED|ENOTFOUND|TIMED?OUT|ABORT|CANCEL/i.test(`${name} ${code} ${cause?.code}`)
+}
+
 /** The replicas of one run. Requests go through the adapter, and their results to the model. */
 export class Replicas {
   readonly model: Model
@@ -33,10 +42,13 @@ export class Replicas {
   private readonly sim: Sim
   private readonly adapter: Adapter<unknown>
   private readonly isConsensus: boolean
+  private readonly isLog: boolean
   private readonly handles: ReadonlyMap<string, NodeHandle<unknown>>
   private readonly nodes: ReadonlyMap<string, SimNode>
   /** A read counts only if this number of its node has not changed since it began. */
   private readonly readEpochs = new Map<string, number>()
+  /** How many reads each replica has refused in its current epoch. */
+  private readonly refusalCounts = new Map<string, number>()
   /** Where and when each item was submitted. */
   private readonly origins = new Map<string, Origin>()
 
@@ -51,6 +63,7 @@ export class Replicas {
     this.sim = sim
     this.adapter = adapter
     this.isConsensus = problem === 'consensus'
+    this.isLog = problem === 'replicated-log'
     this.model = problem === 'sync' ? new SyncModel(ordered) : new LogModel(this.isConsensus)
     let spec: NodeSpec | undefined
     const getProgram = () => (spec ??= program?.({ nodes }))
@@ -74,7 +87,17 @@ export class Replicas {
 
   forgetReads(name: string): void {
     this.reads.delete(name)
+    this.refusalCounts.delete(name)
     increment(this.readEpochs, name)
+  }
+
+  /**
+   * Returns those of the replicas that must answer reads: all, or the leader of a log whose
+   * followers all keep refusing. If some followers answer, one that refuses has not recovered.
+   */
+  listReadable(names: readonly string[]): readonly string[] {
+    const willing = names.filter((name) => (this.refusalCounts.get(name) ?? 0) < lastingRefusalsMin)
+    return this.isLog && willing.length === 1 ? willing : names
   }
 
   /** Resolves with whether the item was acknowledged. */
@@ -93,8 +116,7 @@ export class Replicas {
   /** Does not wait for earlier reads, which a fault may have left waiting for ever. */
   async read(name: string): Promise<void> {
     const epoch = this.readEpochs.get(name)
-    // A program is read over the network, where errors are normal.
-    const mayFail = this.adapter.program !== undefined
+    const isProgram = this.adapter.program !== undefined
     let result: unknown
     const observe = () => {
       if (epoch !== this.readEpochs.get(name)) return
@@ -109,7 +131,7 @@ export class Replicas {
           'validity',
           `${name} has ${shortJson(items[unknown])}, which was never submitted. If that is the library's own entry, leave it out in read.`,
         )
-      if (!mayFail)
+      if (!isProgram)
         for (const item of items) refuseSharedMemory(name, item, this.origins.get(item)!)
       this.model.observe(name, items)
       this.forgetReads(name)
@@ -119,8 +141,11 @@ export class Replicas {
       try {
         result = await this.adapter.read(value)
       } catch (error) {
-        if (mayFail) throw error
-        return findCurrentNode()!.fail(error)
+        // A program is read over the network, where errors are normal.
+        if (!isProgram && !this.isLog) return findCurrentNode()!.fail(error)
+        if (epoch === this.readEpochs.get(name) && !isUnanswered(error))
+          increment(this.refusalCounts, name)
+        throw error
       }
       try {
         observe()

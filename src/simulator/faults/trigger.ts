@@ -68,6 +68,8 @@ export interface FaultTriggerOptions<
 export interface FaultTrigger {
   readonly name: string
   readonly trigger: FaultTriggerOptions
+  /** @internal A suite has added it, so the user gets no warning if it never fires. */
+  readonly isBuiltIn?: boolean
 }
 
 const checkOptions = is.options<FaultTriggerOptions>({

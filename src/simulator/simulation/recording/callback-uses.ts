@@ -71,7 +71,7 @@ export function takeCallbackUses(
 }
 
 function findCallback(source: Scenario['faults'][number]): unknown {
-  if ('trigger' in source) return source.trigger
+  if ('trigger' in source) return source.isBuiltIn ? undefined : source.trigger
   if ('when' in source) return source.when
   return 'fault' in source && 'where' in source.fault ? source.fault.where : undefined
 }
