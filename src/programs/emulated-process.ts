@@ -29,6 +29,7 @@ import { programHooks } from './program-hooks.ts'
 import { ProgramFunction } from './realm/function-constructor.ts'
 import { SharedObjectPatches } from './realm/patches.ts'
 import { formatProgramStack, restoreRealPaths } from './realm/stacks.ts'
+import { describeThrown, notePossibleExit, noteSwallowedError } from './swallowed-errors.ts'
 import { createCodedError } from './system-error.ts'
 
 /** How a process ended. Neither listeners nor a supervisor may handle a `refusal` or a `loop`. */
@@ -174,6 +175,8 @@ export class EmulatedProcess implements JobOwner {
   readonly lateWakeUps: LateWakeUps | null
   private clockReads = 0
   private isExiting = false
+  /** Its tasks and handles before a listener took an error in this turn. */
+  private workBeforeError: { readonly setCount: number; readonly refCount: number } | null = null
 
   constructor(host: NodeInstance, launch: LaunchConfig) {
     this.host = host
@@ -228,6 +231,7 @@ export class EmulatedProcess implements JobOwner {
     } finally {
       this.leaveTurn()
     }
+    this.detectShutdown()
     this.flush()
     this.armTimer()
   }
@@ -337,7 +341,7 @@ export class EmulatedProcess implements JobOwner {
     }
     try {
       this.emitter?.emit('uncaughtExceptionMonitor', error, origin)
-      if (!this.isExiting && this.emitter?.emit('uncaughtException', error, origin)) return
+      if (!this.isExiting && this.emitError('uncaughtException', error, origin)) return
       this.emitExit(1)
     } catch (listenerError) {
       error = listenerError
@@ -351,7 +355,7 @@ export class EmulatedProcess implements JobOwner {
 
   unhandled(reason: unknown, promise: object): void {
     const isRefusal = reason instanceof UsageError && reason.code === 'unsupported-feature'
-    if (!isRefusal && this.emitter?.emit('unhandledRejection', reason, promise)) return
+    if (!isRefusal && this.emitError('unhandledRejection', reason, promise)) return
     const error =
       reason instanceof Error
         ? reason
@@ -402,6 +406,30 @@ export class EmulatedProcess implements JobOwner {
   private readNodeClock(offset: Micros): Micros {
     const { clock, environment } = this.host
     return clock === null ? environment.now + offset : clock.readMonotonic(environment.now + offset)
+  }
+
+  /** Returns whether a listener has taken the error. */
+  private emitError(event: string, error: unknown, detail: unknown): boolean {
+    const work = { setCount: this.tasks.setCount, refCount: this.refCount }
+    if (!this.emitter?.emit(event, error, detail)) return false
+    noteSwallowedError(this.host.id, error)
+    if (this.describer) {
+      const { notes } = this.describer
+      notes.addEffect({ text: `its listener on process gets "${describeThrown(error)}"` })
+      notes.isAnomaly = true
+    }
+    this.workBeforeError ??= work
+    return true
+  }
+
+  /** An error listener that has started or ended some work may go on to exit. */
+  private detectShutdown(): void {
+    const before = this.workBeforeError
+    if (before === null || this.launch.restartAfter !== undefined) return
+    this.workBeforeError = null
+    const hasOtherWork =
+      before.setCount !== this.tasks.setCount || before.refCount !== this.refCount
+    if (hasOtherWork || this.emitter?.exitCode) notePossibleExit(this.host, this)
   }
 
   /** Emits `exit` and returns the exit code, which listeners may change. */

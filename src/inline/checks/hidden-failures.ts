@@ -14,7 +14,7 @@ const observedError = new Proxy(Error, {
   construct(target, args, newTarget) {
     const error = Reflect.construct(target, args, newTarget)
     const node = findCurrentNode()
-    node?.run.failedAssertions.set(error, node.name)
+    if (node?.run.isAwaitingExits === false) node.run.failedAssertions.set(error, node.name)
     return error
   },
 })

@@ -1,7 +1,9 @@
+import { EventEmitter } from 'node:events'
 import { ErrorListeners, errorEvents } from '../run/error-listeners.ts'
 import { findCurrentNode, type Incarnation, programAdvice } from '../run/incarnation.ts'
 import { ignoreLeaks } from '../run/ownership.ts'
-import { addTerminationListener, exit } from '../run/termination.ts'
+import { addTerminationListener, exit, exitByError } from '../run/termination.ts'
+import { isListening } from '../sockets/node-network.ts'
 import { type VirtualFunction, wrap, wrapFunctions } from './wrappers.ts'
 
 /** No real event can fire during a run, so a listener is harmless if it ends with its run. */
@@ -24,7 +26,7 @@ function changeListeners(
   return (node, args, callOriginal, self) => {
     const [name]: unknown[] = args
     if (errorEvents.has(name)) {
-      node.errorListeners ??= new ErrorListeners()
+      node.errorListeners ??= new ErrorListeners(() => isListening(node))
       Reflect.apply(node.errorListeners[method], node.errorListeners, args)
     }
     // Node.js emits only this event during a run. A test may emit the others on `process` itself.
@@ -38,24 +40,21 @@ function wrapReader(method: 'listeners' | 'rawListeners' | 'listenerCount'): voi
     apply(original, self, args: [string]) {
       const node = errorEvents.has(args[0]) ? findCurrentNode() : null
       if (node === null) return Reflect.apply(original, self, args)
-      return (node.errorListeners ?? new ErrorListeners())[method](...args)
+      return (node.errorListeners ?? new EventEmitter())[method](...args)
     },
   })
 }
 
-/** A listener that logs an error and ends the process has not recovered from it. */
 function failIfEndedByError(node: Incarnation): void {
   const latest = node.errorListeners?.latest
   if (!latest) return
-  node.describer?.addEffect('ends its process; the error is the last that its listener got')
-  node.fail(latest.error)
-  node.hasExited = true
+  exitByError(node, latest.error)
   throw latest.error
 }
 
 const exitNode: VirtualFunction = (node, [code]: [unknown], callOriginal) => {
   if (!node.hasReceivedTermination || code) failIfEndedByError(node)
-  if (!node.hasReceivedTermination) return callOriginal()
+  if (!node.hasReceivedTermination && !node.run.isAwaitingExits) return callOriginal()
   exit(node)
   throw new Error('The process has ended.')
 }

@@ -1,9 +1,11 @@
 import { AsyncResource } from 'node:async_hooks'
+import { promiseHooks } from 'node:v8'
 import { ContinuationCounter } from '../../programs/loop/continuation-counter.ts'
 import { startLocalWork } from '../../programs/loop/local-work.ts'
 import { WakeUps } from '../../programs/loop/wake-ups.ts'
+import { notePossibleExit, noteSwallowedError } from '../../programs/swallowed-errors.ts'
 import { getErrorMessage, InternalError, UsageError } from '../../simulator/kernel/errors.ts'
-import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
+import { formatTime, type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
 import type { LocalOperation } from '../../simulator/simulation/calls/local-calls.ts'
 import { isFailedCheck, warnOfLeftoverError } from '../checks/leftover-errors.ts'
@@ -20,6 +22,9 @@ import { getActiveOwner, getCurrentOwner, type Owner, runWithOwner } from './own
 import type { RunState } from './run-state.ts'
 
 const pollingIterationsMin = 100
+
+/** Enough for a short chain of `setImmediate`. */
+const immediatesTime = ms(1)
 
 /** The name of the timers that only resume code which was waiting. Explanations leave them out. */
 export const wakeUpTimer = 'resume'
@@ -240,8 +245,10 @@ export class Incarnation implements Owner {
     const { run } = this
     // Code that goes on after `process.exit` would not have run.
     if (this.hasExited) return
-    if (!run.isWindingDown || isFailedCheck(run, error)) run.fail(error)
-    else if (!run.isOver) warnOfLeftoverError(this.name, error)
+    const swallowed = this.errorListeners?.latest
+    if (swallowed?.isLeftover === false && swallowed.error === error) run.failByExit(error)
+    else if (!run.isWindingDown || isFailedCheck(run, error)) run.fail(error)
+    else if (!run.isOver && !run.isAwaitingExits) warnOfLeftoverError(this.name, error)
   }
 
   onUncaught(error: unknown, promise?: object): void {
@@ -250,7 +257,7 @@ export class Incarnation implements Owner {
     const listeners = isFatal ? null : this.errorListeners
     if (promise !== undefined && !isFatal) this.describer?.addEffect('has an unhandled rejection')
     try {
-      if (runWithOwner(this, () => listeners?.deliver(error, promise)))
+      if (runWithOwner(this, () => listeners && this.callListeners(listeners, error, promise)))
         this.describer?.addEffect(`its listener on process gets "${getErrorMessage(error)}"`)
       else this.fail(error)
     } catch (listenerError) {
@@ -259,6 +266,27 @@ export class Incarnation implements Owner {
         this.onUncaught(listenerError)
       else this.fail(listenerError)
     }
+  }
+
+  /** Returns whether the node goes on. If the listeners have started work, it may still exit. */
+  private callListeners(listeners: ErrorListeners, error: unknown, promise?: object): boolean {
+    const { run, instance, timerCount } = this
+    const wasListening = listeners.isNodeListening()
+    let promiseCount = 0
+    const stopCounting = promiseHooks.onInit(() => promiseCount++)
+    try {
+      if (!listeners.deliver(error, promise, run.isWindingDown)) return false
+    } finally {
+      stopCounting()
+    }
+    if (!run.isOver && !run.isAwaitingExits) noteSwallowedError(this.name, error)
+    if (run.isWindingDown) return true
+    const newTimers = [...this.timers].filter(([key]) => Number(key) > timerCount)
+    const isShuttingDown = listeners.hasSetExitCode || wasListening !== listeners.isNodeListening()
+    const hasTimer = newTimers.some(([, { name }]) => name !== 'setImmediate')
+    if (isShuttingDown || hasTimer || promiseCount > 0) notePossibleExit(instance, this)
+    else if (newTimers.length > 0) notePossibleExit(instance, this, immediatesTime)
+    return true
   }
 
   onEndlessLoop(error: Error): void {

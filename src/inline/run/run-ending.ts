@@ -1,7 +1,9 @@
 // The stages between the return of a test body and the end of its run, in their order.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { findExitDeadline } from '../../programs/swallowed-errors.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
+import type { DriverControl } from '../../simulator/simulation/loop/driver-control.ts'
 import { countAssertions, listPendingAssertions, takeFinishHooks } from '../vitest/vitest-state.ts'
 import { type Incarnation, wakeUpTimer } from './incarnation.ts'
 import { getOwner, ignoreLeaks } from './ownership.ts'
@@ -12,6 +14,9 @@ const unawaitedEventsMax = 200
 
 /** Up to this many events, each assertion restarts that count. */
 const assertingEventsMax = 2_000
+
+/** Limits the cost of waiting for an exit while nodes are busy. */
+const exitEventsMax = 20_000
 
 /** Waits, as vitest does, for the asynchronous assertions that the test has not awaited. */
 export function waitForAssertions(
@@ -93,4 +98,28 @@ export function runFinishHooks(
   const run = async () => await finishHookScope.run(true, ignoreLeaks, hook)
   const next = () => test.wake(() => runFinishHooks(test, onFinished, rest))
   test.wake(() => run().then(next, (error) => test.run.fail(error)))
+}
+
+/** Ends a run that has passed, once its error listeners have had the time to exit. */
+export function completeRun(
+  control: DriverControl,
+  watchers: Watchers,
+  test: Incarnation,
+  until: Micros,
+): void {
+  const { run } = test
+  if (run.isProbe) return
+  const deadline = Math.min(findExitDeadline(run.environment), until - 1)
+  if (deadline <= run.environment.now) {
+    control.complete()
+    return
+  }
+  let eventCount = 0
+  run.isAwaitingExits = true
+  control.stopFaults()
+  control.setTimer(deadline, () => control.complete())
+  watchers.watch(test, () => {
+    if (++eventCount === exitEventsMax) control.complete()
+    return false
+  })
 }

@@ -27,8 +27,18 @@ export function deliverTermination(node: Incarnation): void {
 
 /** Call after each event. */
 export function exitIfIdle(node: Incarnation): void {
-  if (!node.hasReceivedTermination || isListening(node)) return
-  if (node.refCount + node.intervalCount + node.calls.size === 0) exit(node)
+  const fatal = node.errorListeners?.hasSetExitCode ? node.errorListeners.latest : null
+  if (!(node.hasReceivedTermination || fatal) || isListening(node)) return
+  if (node.refCount + node.intervalCount + node.calls.size > 0) return
+  if (fatal) exitByError(node, fatal.error)
+  else exit(node)
+}
+
+/** A listener that logs an error and ends the process has not recovered from it. */
+export function exitByError(node: Incarnation, error: unknown): void {
+  node.describer?.addEffect('ends its process; the error is the last that its listener got')
+  node.fail(error)
+  node.hasExited = true
 }
 
 export function exit(node: Incarnation): void {

@@ -43,7 +43,12 @@ import { createResultCheck, guardCondition } from './conditions.ts'
 import { endFaults } from './fault-ending.ts'
 import { findCurrentNode, Incarnation } from './incarnation.ts'
 import { runAsOwner } from './ownership.ts'
-import { finishUnawaitedWork, runFinishHooks, waitForAssertions } from './run-ending.ts'
+import {
+  completeRun,
+  finishUnawaitedWork,
+  runFinishHooks,
+  waitForAssertions,
+} from './run-ending.ts'
 import type { RunState } from './run-state.ts'
 import { Watchers } from './watchers.ts'
 
@@ -109,7 +114,7 @@ export class TestRun {
       warnOfUnmatchedExpect(test)
       if (runsToEndTime) return
       warnOfUnfinishedWork(test, this.watchers)
-      this.control.complete()
+      completeRun(this.control, this.watchers, test, this.scenario!.until)
     }
     const onSettled = () => {
       this.state.isFinished = this.hasBodyReturned = true

@@ -34,6 +34,11 @@ export class TaskQueue {
     return this.heap[0]
   }
 
+  /** How often a task has been scheduled or rescheduled. */
+  get setCount(): number {
+    return this.nextSequence
+  }
+
   listDue(now: Micros): Task[] {
     return this.heap.filter(({ at }) => at <= now).sort((a, b) => (isBefore(a, b) ? -1 : 1))
   }

@@ -11,6 +11,8 @@ export const diagnosticCodes = {
   'dropped-work': 'Work was still running when the body of an inline test returned.',
   'hidden-failure':
     'A check failed without failing the test, as when a `catch` swallows the error of an assertion.',
+  'swallowed-error':
+    'An uncaught error or unhandled rejection of a node went to its listener on `process`.',
   'hidden-state':
     'The predicate of an `alwaysStep` used state that can be neither copied nor compared, so a change in place would go unnoticed.',
   'suspicious-code':
@@ -27,6 +29,9 @@ export const diagnosticCodes = {
     'Two nodes hold one mutable object, and every run needs the full check for its mutation, which is slower.',
   'shared-with-fake':
     'Your code changed an object that a fake holds and that cannot be copied, so the change needed no call.',
+  'unchecked-row':
+    'Your code changed an object that a fake holds, and lightcone cannot tell whether that needed a save.',
+  'unloaded-module': 'No run loaded a module that a fake replaces, so its key may be misspelt.',
   'synchronous-fake':
     'The methods of a fake returned no native promise, so they took effect at once, without delays or faults.',
   'surviving-state':
@@ -79,6 +84,9 @@ export const noteCodes: readonly DiagnosticCode[] = [
   'identical-runs',
   'undeclared-log',
   'slowed-run',
+  'swallowed-error',
+  'unchecked-row',
+  'unloaded-module',
   'stale-replay',
   'passing-replay',
   'orphaned-failure',

@@ -1,7 +1,9 @@
 import assert from 'node:assert'
 import net from 'node:net'
-import { crash, deploy, ms } from 'lightcone'
+import { crash, deploy, ms, seconds } from 'lightcone'
+import { program } from 'lightcone/host'
 import { describe, expect, it } from 'vitest'
+import { writeTempFile } from '../../programs/inline-programs.ts'
 import { runOnce } from '../run-once.ts'
 
 const throwError = () => {
@@ -170,3 +172,59 @@ it.each(['unhandledRejection', 'uncaughtException', 'SIGTERM', 'exit', 'warning'
     expect(process.listeners(event)).not.toContain(listener)
   },
 )
+
+describe.each(['an inline node', 'a program'])('an error of %s as the test ends', (kind) => {
+  function runListener(listener: string, options = {}, programOptions = {}) {
+    const code = `const server = net.createServer((socket) => setTimeout(() => socket.end(), 5000)).listen(80)
+      net.connect(80, 'worker').resume()
+      process.once('uncaughtException', ${listener})
+      setTimeout(() => { throw new Error('planted') }, 100)`
+    const file = writeTempFile(`import net from 'node:net'\n${code}`, 'main.mjs')
+    const start = new Function('net', code)
+    const body = async (sim) => {
+      sim.node('worker', kind === 'a program' ? program(file, programOptions) : () => start(net))
+      sim.node('bystander', () => [setTimeout(throwError, 500), setTimeout(assert.fail, 500)])
+      await sim.sleep(ms(100))
+    }
+    return runOnce(body, { budget: 0, diagnostics: 'error', ...options })
+  }
+  const exitLater = '() => setTimeout(() => process.exit(1), 3000)'
+
+  it.each([
+    exitLater,
+    '() => setTimeout(() => process.exit(1), 30_000).unref()',
+    '() => setImmediate(() => process.exit(1))',
+    '() => server.close(() => process.exit(1))',
+    '() => { process.exitCode = 1; server.close() }',
+    'async () => { await null; await new Promise((done) => setTimeout(done, 2000)); process.exit(1) }',
+    '(error) => setTimeout(() => { throw error }, 1000)',
+  ])('fails it with the listener %s', async (listener) => {
+    await expect(runListener(listener, { full: true })).rejects.toThrow(
+      'its listener on process gets "planted"',
+    )
+    expect(process.exitCode).toBeUndefined()
+  })
+
+  it.each(['() => {}', '() => setInterval(() => {}, 1000)'])(
+    'is a note with the listener %s',
+    async (listener) => {
+      await runListener(listener)
+      const strict = runListener(listener, { diagnostics: { 'swallowed-error': 'error' } })
+      await expect(strict).rejects.toThrow('planted [swallowed-error:worker]')
+    },
+  )
+
+  it('prolongs the run only for work of the listener, and within limits', async () => {
+    const findEnd = async (listener: string) =>
+      (await runListener(listener, { until: seconds(600) }))[0].endedAt
+    expect(await findEnd('() => {}')).toBe(ms(100))
+    expect(await findEnd('() => setInterval(() => {}, 1000)')).toBe(ms(60_100))
+    expect(await findEnd('() => setInterval(() => {}, 1)')).toBeLessThan(seconds(30))
+  })
+
+  if (kind === 'a program')
+    it('does not prolong the run if the program has a supervisor', async () => {
+      const [run] = await runListener(exitLater, {}, { restartAfter: seconds(1) })
+      expect(run.endedAt).toBe(ms(100))
+    })
+})
