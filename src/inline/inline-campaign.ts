@@ -328,7 +328,8 @@ export class InlineCampaign {
     const simulate = () => runSimulation(scenario, { recordCalls, ...runOptions, deepHash })
     const run = recordCalls ? recordTimerOrigins(() => recordDrawingPackages(simulate)) : simulate()
     // `refusal` is a usage error, such as real I/O; `failure` is an error that the test threw.
-    const { refusal, failure } = inline.latestRun.state
+    const { refusal } = inline
+    const { failure } = inline.latestRun.state
     if (refusal !== null) throw refusal
     const isAccepted = run.acceptedFailures?.some(({ property }) => property === noCrash.name)
     // The run may have ended before an event could report the error.

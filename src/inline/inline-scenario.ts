@@ -31,7 +31,7 @@ import { refuseSharedQueue, releaseRun } from './checks/dropped-timers.ts'
 import { warnOfDoneCallback } from './checks/run-warnings.ts'
 import { observeRun, TestObservations } from './checks/test-observations.ts'
 import type { FakeDiscoveries } from './fakes/fake-discoveries.ts'
-import { listSynchronousFakes } from './fakes/fake-usage.ts'
+import { listSynchronousFakes, listUnloadedModules } from './fakes/fake-usage.ts'
 import { excludeFromFakes } from './fakes/held-objects.ts'
 import { GeneratedWorkload } from './generated/generated-workload.ts'
 import { emptyRandomPools } from './globals/random-pools.ts'
@@ -142,7 +142,9 @@ export class InlineScenario {
   listFakeWarnings(): Diagnostic[] {
     return [
       ...listSynchronousFakes(this.getObservations().fakesWithCalls),
+      ...listUnloadedModules(this.getObservations().loadedModules),
       ...this.test.discoveries.survivingState.listWarnings(),
+      ...this.test.discoveries.uncheckedRows.notes.list(),
     ]
   }
 

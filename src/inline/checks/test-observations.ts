@@ -1,6 +1,6 @@
 // What is observed in every run of a test, including the guided runs and those that repeat another.
 
-import { noteFakeUse } from '../fakes/fake-usage.ts'
+import { mergeFlag } from '../fakes/fake-usage.ts'
 import type { TestRun } from '../run/test-run.ts'
 import { describeHiddenFailure } from './hidden-failures.ts'
 import { type DelayUse, IdleFaults, listDelayUses } from './idle-faults.ts'
@@ -9,6 +9,7 @@ export interface RunObservations {
   readonly delays: readonly DelayUse[]
   readonly hiddenFailure: string | undefined
   readonly fakesWithCalls: ReadonlyMap<string, boolean>
+  readonly loadedModules: ReadonlyMap<string, boolean>
 }
 
 export function observeRun(run: TestRun): RunObservations {
@@ -16,6 +17,7 @@ export function observeRun(run: TestRun): RunObservations {
   const hasPassed = state.isFinished && !state.failure
   return {
     fakesWithCalls: run.fakes.usage.hasCalls,
+    loadedModules: run.fakes.usage.loadedModules,
     delays: listDelayUses(run),
     hiddenFailure: hasPassed ? describeHiddenFailure(state) : undefined,
   }
@@ -27,9 +29,12 @@ export class TestObservations {
   hiddenFailure: string | undefined
   /** For each fake that was used, whether it got a call in some run. */
   readonly fakesWithCalls = new Map<string, boolean>()
+  /** For each module that a fake replaces, whether some run has loaded it. */
+  readonly loadedModules = new Map<string, boolean>()
 
-  add({ delays, hiddenFailure, fakesWithCalls }: RunObservations): void {
-    for (const [name, hasCalls] of fakesWithCalls) noteFakeUse(this.fakesWithCalls, name, hasCalls)
+  add({ delays, hiddenFailure, fakesWithCalls, loadedModules }: RunObservations): void {
+    for (const [name, hasCalls] of fakesWithCalls) mergeFlag(this.fakesWithCalls, name, hasCalls)
+    for (const [name, isLoaded] of loadedModules) mergeFlag(this.loadedModules, name, isLoaded)
     for (const delay of delays) this.idleFaults.add(delay)
     this.hiddenFailure ??= hiddenFailure
   }

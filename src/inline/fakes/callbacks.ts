@@ -19,6 +19,8 @@ export interface Invocation {
   readonly origin: CapturedStack | null
   /** Once the method has ended, its callbacks are listeners. */
   isRunning: boolean
+  /** Whether it has started a callback that returns a promise. */
+  hasAsyncCallback: boolean
   /** The connection of a call whose method is running; otherwise `null`. */
   connection: PooledConnection | null
   readonly startCallback: (args: unknown[]) => CallbackRun
@@ -81,6 +83,7 @@ export class Callback {
     const { pool, invocation } = this
     const { caller, name, origin } = invocation
     const connection = invocation.connection ?? pool.acquire(caller, 'unopened')
+    invocation.hasAsyncCallback = true
     const relayed: Promise<unknown> = new Promise((resolve, reject) => {
       const abort = () => {
         // An emitter ignores the results of its listeners.

@@ -10,7 +10,6 @@ import { type Incarnation, wakeUpTimer } from '../run/incarnation.ts'
 import { bindAsyncContext } from '../run/ownership.ts'
 import { createRejection } from '../sim-node.ts'
 import type { CapturedStack } from '../stack-frames.ts'
-import { watchSignal } from './abort-signals.ts'
 import type { LoggedMessage } from './call-log.ts'
 import { createReply } from './call-messages.ts'
 
@@ -25,8 +24,8 @@ export interface Request {
   /** One of these two runs on the caller's node. */
   readonly onReply?: () => void
   readonly onLoss?: () => void
-  /** If it fires, the call rejects. The request stays in flight, and its reply counts as lost. */
-  readonly signal?: AbortSignal | undefined
+  /** `abort` rejects the call. The request stays in flight, and its reply counts as lost. */
+  readonly onStart?: (abort: (error: unknown) => void) => void
 }
 
 interface PendingCall {
@@ -92,8 +91,7 @@ export class ConnectionPool {
 
   call(connection: PooledConnection, request: Request): Promise<unknown> {
     const { caller } = connection
-    const { message, origin, execute, signal } = request
-    if (signal?.aborted) return Promise.reject(signal.reason)
+    const { message, origin, execute } = request
     if (connection.isLost) {
       request.onLoss?.()
       return Promise.reject(this.createError(message.type, origin))
@@ -109,7 +107,7 @@ export class ConnectionPool {
         settle: null,
         isAborted: false,
       })
-      if (signal) watchSignal(signal, caller.run, () => this.abort(connection, id))
+      request.onStart?.((error) => this.abort(connection, id, error))
       this.record(caller, 'request', message.type, message)
       caller.refCount++
       caller.runInOwnEvent(() => this.send(connection, id, request))
@@ -185,15 +183,15 @@ export class ConnectionPool {
     this.log.push({ kind, at: run.environment.now, fake: this.serverName, call, message })
   }
 
-  private abort({ caller, calls }: PooledConnection, id: number): void {
+  private abort({ caller, calls }: PooledConnection, id: number, error: unknown): void {
     const call = calls.get(id)
     if (call === undefined) return
-    const { message, signal } = call.request
+    const { message } = call.request
     call.isAborted = true
     caller.runInOwnEvent(() => {
       caller.refCount--
       caller.describer?.addEffect(`\`${message.type}\` is aborted`)
-      call.reject(signal!.reason)
+      call.reject(error)
     })
   }
 

@@ -12,7 +12,6 @@ import { isInCondition } from '../run/conditions.ts'
 import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
 import { runWithOwner } from '../run/ownership.ts'
 import { type CapturedStack, captureStack } from '../stack-frames.ts'
-import { findSignal } from './abort-signals.ts'
 import {
   appendArguments,
   appendKey,
@@ -27,11 +26,14 @@ import type { ConnectionPool } from './connection-pool.ts'
 import { warnOfMissedCall } from './fake-usage.ts'
 import type { Access, FakeContext, MethodUse } from './method-use.ts'
 import { createProxy } from './proxy.ts'
+import { AbortableCall } from './signals/abortable-call.ts'
+import { findSignal } from './signals/signal-arguments.ts'
 import { type ConnectedFake, ValueTransfer } from './value-transfer.ts'
 import { isAsyncMethod, isGetter, isReference, listOwnMethods, type Method } from './values.ts'
 
 export class FakeClient {
   readonly proxy: object
+  private readonly fake: ConnectedFake
   private readonly name: string
   private readonly pool: ConnectionPool
   private readonly context: FakeContext
@@ -41,6 +43,7 @@ export class FakeClient {
   private readonly confirmedMethods = new Set<string>()
 
   constructor(fake: ConnectedFake, localMethods: readonly string[]) {
+    this.fake = fake
     this.name = fake.name
     this.pool = fake.pool
     this.context = fake.context
@@ -61,7 +64,9 @@ export class FakeClient {
         // A query builder sends its request when it is awaited.
         if ((key === 'then' || key === 'catch' || key === 'finally') && isThenable(target))
           return (...handlers: unknown[]) =>
-            (leaveProgram(() => this.call(access, null, () => target))[key] as Method)(...handlers)
+            (leaveProgram(() => this.call(target, access, null, () => target))[key] as Method)(
+              ...handlers,
+            )
         const member = {
           path: appendKey(path, key),
           session,
@@ -78,7 +83,7 @@ export class FakeClient {
       call: (args) => {
         const apply = (received: unknown[]) => Reflect.apply(method, receiver, received)
         if (isAsyncMethod(method) || this.context.discoveries.has(this.nameMember(access)))
-          return this.call(access, args, apply)
+          return this.call(target, access, args, apply)
         const result = this.runAtOnce(access, args, apply)
         warnOfMissedCall(method, result, this.nameMember(access))
         return result
@@ -138,6 +143,7 @@ export class FakeClient {
 
   /** Runs a method by a request and a reply. */
   private call(
+    target: object,
     access: Access,
     args: unknown[] | null,
     apply: (args: unknown[]) => unknown,
@@ -166,20 +172,25 @@ export class FakeClient {
     context.usage.noteMethod(this.name, true)
     const own = use.session?.connection
     const connection = own?.caller === caller ? own : this.pool.acquire(caller)
+    if (use.session) use.session.hasCalls = true
+    const abortable = use.signal && new AbortableCall(this.fake, use, target, () => apply(use.args))
     let updateArguments = () => {}
     let hasStarted = false
     const execute = async () => {
       deliver()
       values.shared.countRunning(use.shared, access.receiver, 1)
       const collectChanges = values.watchArguments(use)
+      const checkReceiver = values.shared.watchMethod(access.receiver, access.key)
       use.connection = connection
       hasStarted = true
       try {
         const result = await this.requirePromise(() => apply(use.args), member)
+        abortable?.noteResult(result)
         if (use.endsSession) use.session!.end!(access.key!)
         updateArguments = collectChanges()
         return values.toCaller(result, use, 'reply')
       } finally {
+        checkReceiver()
         values.shared.countRunning(use.shared, access.receiver, -1)
         // The objects of an aborted transaction stay unusable.
         if (!connection.isLost) use.connection = null
@@ -188,23 +199,27 @@ export class FakeClient {
     }
     const message = createRequest(access.path, args)
     const onReply = () => {
+      abortable?.finish()
       updateArguments()
       access.document?.refresh()
     }
     const onLoss = () => {
+      abortable?.finish()
       if (access.document?.source.isDraft === false && connection.isLost)
         context.usage.noteFailedRowMethod(this.name, use.name)
       if (use.endsSession) use.session!.close!(access.key, () => hasStarted || apply(use.args))
       for (const session of use.startedSessions) session.close!()
     }
-    const reply = this.pool.call(connection, {
-      message,
-      origin: use.origin,
-      execute,
-      onReply,
-      onLoss,
-      signal: use.signal,
-    })
+    const reply =
+      abortable?.rejectIfAborted() ??
+      this.pool.call(connection, {
+        message,
+        origin: use.origin,
+        execute: abortable ? () => abortable.run(execute) : execute,
+        onReply,
+        onLoss,
+        onStart: (abort) => abortable?.watch(abort),
+      })
     caller.unawaited?.add(reply)
     return reply
   }
@@ -254,17 +269,20 @@ export class FakeClient {
   }
 
   /** A row's synchronous method changes it for the service, unless it leads to a part of the fake. */
-  private attributeChanges({ document }: Access, execute: () => unknown): unknown {
+  private attributeChanges({ document, key }: Access, execute: () => unknown): unknown {
     const { sharing } = this.context
     if (document === undefined) return sharing.runAs('fake', execute)
     this.values.shared.watch(document.target, document.source.method, 'methods')
     const isPart = (result: unknown) =>
       isReference(result) && result !== document.target && this.context.classes.isRemote(result)
-    return sharing.runAs(
+    const checkReceiver = this.values.shared.watchMethod(document.target, key)
+    const result = sharing.runAs(
       'service',
       () => this.values.shared.runMethod(document.target, execute),
       isPart,
     )
+    if (!isPart(result)) checkReceiver()
+    return result
   }
 
   private prepare(
@@ -279,6 +297,7 @@ export class FakeClient {
       caller,
       origin: origin ?? captureOrigin(caller),
       isRunning: true,
+      hasAsyncCallback: false,
       connection: null,
       startCallback: (values) => this.values.startCallback(values, use),
       access,
@@ -293,7 +312,7 @@ export class FakeClient {
       endsSession: false,
     }
     use.args = args.map((value) => this.values.toFake(value, use, use, use.copies))
-    use.signal = findSignal(use.args) ?? access.signal
+    use.signal = findSignal(use) ?? access.signal
     use.endsSession = use.session?.isEndedBy?.(key, [receiver, ...use.args]) ?? false
     asProgram(caller)?.listeners.noteCall(use)
     return use

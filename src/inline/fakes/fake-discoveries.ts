@@ -6,6 +6,7 @@
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { RunState } from '../run/run-state.ts'
 import { findChangedReply, type LoggedMessage } from './call-log.ts'
+import { UncheckedRows } from './sharing/unchecked-rows.ts'
 import { SurvivingState } from './surviving-state.ts'
 
 interface RepeatableRun {
@@ -13,15 +14,22 @@ interface RepeatableRun {
   readonly repeat: () => unknown
 }
 
-/** What a test's runs have shown about its fakes: async methods, classes and surviving state. */
+/** What a method does once its signal has fired. `reason` is that of the signal. */
+export type AbortReaction =
+  | { readonly kind: 'ignores' | 'resolves' }
+  | { readonly kind: 'rejects'; readonly error: unknown; readonly reason: unknown }
+
+/** What a test's runs have shown about its fakes' methods, classes and surviving state. */
 export class FakeDiscoveries {
   /** The refusal that abandoned a run, until the restart. A search may have ignored it. */
   restartCause: UsageError | null = null
   readonly survivingState = new SurvivingState()
+  readonly uncheckedRows = new UncheckedRows()
   /** The run that started last; `null` if the test allows its data to differ between runs. */
   latestRun: RepeatableRun | null = null
   /** The first run that was abandoned, until the restart. */
   abandonedRun: RepeatableRun | null = null
+  abortReactions = new Map<string, AbortReaction>()
   private names = new Set<string>()
 
   has(name: string): boolean {
@@ -32,7 +40,9 @@ export class FakeDiscoveries {
   save(): () => void {
     const { restartCause, abandonedRun } = this
     const names = new Set(this.names)
+    const abortReactions = new Map(this.abortReactions)
     return () => {
+      this.abortReactions = abortReactions
       this.restartCause = restartCause
       this.abandonedRun = abandonedRun
       this.names = names
@@ -48,8 +58,13 @@ export class FakeDiscoveries {
   addAndRestart(name: string, run: RunState): UsageError {
     this.names.add(name)
     this.abandonedRun ??= this.latestRun
-    this.restartCause = new UsageError(`The test starts again, having discovered: ${name}.`)
-    return run.refuse(this.restartCause)
+    return run.refuse(this.requestRestart(name))
+  }
+
+  /** From now on, the results of the test's runs do not count. */
+  requestRestart(discovery: string): UsageError {
+    this.restartCause = new UsageError(`The test starts again, having discovered: ${discovery}.`)
+    return this.restartCause
   }
 }
 

@@ -7,11 +7,17 @@ import { isMock } from './values.ts'
 export class FakeUsage {
   /** For each fake of which a method was used, whether one was a call. */
   readonly hasCalls = new Map<string, boolean>()
+  /** For each module that a fake replaces, whether a program has loaded it. */
+  readonly loadedModules = new Map<string, boolean>()
   /** What may explain a failure of this run. */
   readonly advice = new Set<string>()
 
   noteMethod(fake: string, isCall: boolean): void {
-    noteFakeUse(this.hasCalls, fake, isCall)
+    mergeFlag(this.hasCalls, fake, isCall)
+  }
+
+  noteModule(specifier: string, isLoaded: boolean): void {
+    mergeFlag(this.loadedModules, specifier, isLoaded)
   }
 
   noteLostEdit(fake: string, method: string): void {
@@ -27,9 +33,20 @@ export class FakeUsage {
   }
 }
 
-/** Once a fake has had a call, its synchronous uses no longer count. */
-export function noteFakeUse(hasCalls: Map<string, boolean>, fake: string, isCall: boolean): void {
-  if (!hasCalls.get(fake)) hasCalls.set(fake, isCall)
+/** A flag that has been true stays so. */
+export function mergeFlag(flags: Map<string, boolean>, key: string, flag: boolean): void {
+  if (!flags.get(key)) flags.set(key, flag)
+}
+
+/** @param loadedModules Covers all runs of a test. */
+export function listUnloadedModules(loadedModules: ReadonlyMap<string, boolean>): Diagnostic[] {
+  return [...loadedModules]
+    .filter(([, isLoaded]) => !isLoaded)
+    .map(([specifier]) => ({
+      code: 'unloaded-module',
+      subject: specifier,
+      message: `no program loaded '${specifier}' in any run, so its fake replaced nothing. A key of the option modules must be the specifier exactly as the program writes it.`,
+    }))
 }
 
 /** @param hasCalls Covers all runs of a test. */

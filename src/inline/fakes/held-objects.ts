@@ -1,5 +1,5 @@
 // Finds the objects that a fake holds: in its fields, in private ones, and in the variables that its
-// methods have captured. The search passes no proxy, and so no client and no caller's callback.
+// methods have captured. The search passes no client and no caller's callback, which are proxies.
 
 import { EventEmitter } from 'node:events'
 import { types } from 'node:util'
@@ -8,6 +8,7 @@ import {
   findFunctionLocation,
   listCapturedVariables,
   listPrivateFields,
+  listProxyParts,
 } from '../report/hidden-values.ts'
 import { Incarnation } from '../run/incarnation.ts'
 import { readEntries } from './entries.ts'
@@ -42,8 +43,12 @@ export function excludeFromFakes(sim: object): void {
 /**
  * Yields each object once, and returns whether the search was complete. What needs no captured
  * variable comes first.
+ * @param isOwnProxy Whether to search behind a proxy.
  */
-export function* listHeldObjects(fake: object): Generator<object, boolean> {
+export function* listHeldObjects(
+  fake: object,
+  isOwnProxy?: (proxy: object) => boolean,
+): Generator<object, boolean> {
   const visited = new Set<object>(
     listOwnMethods(EventEmitter.prototype).map(([, method]) => method),
   )
@@ -59,8 +64,10 @@ export function* listHeldObjects(fake: object): Generator<object, boolean> {
   }
   function* visit(pending: unknown[]): Generator<object> {
     for (const value of pending) {
-      if (!isReference(value) || visited.has(value) || !mayHoldState(value)) continue
+      if (!isReference(value) || visited.has(value)) continue
       visited.add(value)
+      if (types.isProxy(value) && isOwnProxy?.(value)) pending.push(...listProxyParts(value))
+      if (!mayHoldState(value)) continue
       if (typeof value === 'function') {
         // A mock's list of calls is the test's record, not the fake's state.
         if (isMock(value)) pending.push(Object(value).getMockImplementation?.())
@@ -98,6 +105,19 @@ export function findHeld(fake: object, objects: readonly object[]): object | 'no
 
 export function holdsAny(fake: object, objects: readonly object[]): boolean {
   return isReference(findHeld(fake, objects))
+}
+
+/** Like `holdsAny`, but also searches behind the fake's own proxies. */
+export function reachesAny(
+  fake: object,
+  objects: readonly object[],
+  clients: WeakSet<object>,
+): boolean {
+  const isOwnProxy = (proxy: object) =>
+    proxy === fake || (typeof proxy !== 'function' && !clients.has(proxy))
+  const wanted = new Set(objects)
+  for (const held of listHeldObjects(fake, isOwnProxy)) if (wanted.has(held)) return true
+  return false
 }
 
 /** Lists the data that an object's own functions have captured, which a copy of it would share. */

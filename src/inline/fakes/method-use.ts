@@ -41,7 +41,7 @@ export interface Attachments {
 }
 
 /** A use of a method, with its arguments as the fake gets them. */
-export interface MethodUse extends Invocation, Attachments {
+export interface MethodUse extends Invocation, Attachments, Pick<Session, 'hasCalls'> {
   readonly access: Access
   readonly resultPath: MemberPath
   /** The copy of each object in the arguments. */

@@ -11,6 +11,8 @@ import type { Method } from './values.ts'
 export interface Session {
   /** `null` once the session has ended in order. */
   connection: PooledConnection | null
+  /** Whether a call has been made in it. */
+  hasCalls?: boolean
   /** Whether a method ends it, when called on or with one of these objects. */
   readonly isEndedBy?: (key: PropertyKey, objects: readonly unknown[]) => boolean
   /** Notes that such a method has run. */
@@ -28,6 +30,10 @@ const closingKeys: PropertyKey[] = [...closingMethods, Symbol.asyncDispose]
 
 const hasMethod = (value: object, ...keys: PropertyKey[]) =>
   keys.some((key) => key in value && typeof Reflect.get(value, key) === 'function')
+
+export function findClosingMethod(value: object): string | undefined {
+  return closingMethods.find((key) => hasMethod(value, key))
+}
 
 /** Whether a result stands for a connection or a transaction. */
 export function startsSession(value: object): boolean {
@@ -47,7 +53,7 @@ export function startSession(
 ): Session {
   const { caller } = connection
   const methods = target as Record<PropertyKey, Method>
-  const closingMethod = closingMethods.find((key) => hasMethod(target, key))
+  const closingMethod = findClosingMethod(target)
   let state: 'open' | 'disposed' | 'closed' = 'open'
   const dispose = () => {
     if (state !== 'open') return
@@ -97,6 +103,6 @@ export function startSession(
 }
 
 /** No reply carries this result, so the caller could not handle its error. */
-function ignoreRejection(result: unknown): void {
+export function ignoreRejection(result: unknown): void {
   Promise.resolve(result).catch(() => {})
 }

@@ -14,7 +14,7 @@ import { isCommand } from './call-messages.ts'
 import { Callback, type CallbackRun } from './callbacks.ts'
 import type { ConnectionPool } from './connection-pool.ts'
 import { FakeDocument } from './document.ts'
-import { holdsAny } from './held-objects.ts'
+import { reachesAny } from './held-objects.ts'
 import type { Access, Attachments, FakeContext, MethodUse } from './method-use.ts'
 import { startSession, startsSession } from './sessions.ts'
 import { SharedValues } from './sharing/shared-values.ts'
@@ -57,10 +57,10 @@ export class ValueTransfer {
   private readonly callbacks = new Map<Incarnation, WeakMap<object, Callback>>()
 
   constructor(fake: ConnectedFake, createProxy: ProxyFactory) {
-    const { run, classes, sharing } = fake.context
+    const { run, classes, sharing, discoveries } = fake.context
     this.fake = fake
     this.createProxy = createProxy
-    this.shared = new SharedValues(fake.name, fake.root, run, classes)
+    this.shared = new SharedValues(fake.name, fake.root, run, classes, discoveries.uncheckedRows)
     sharing.fakes.push(this.shared)
   }
 
@@ -318,8 +318,8 @@ export class ValueTransfer {
     }
     const target = context.classes.isCopied(part) ? this.copyEntity(part, noteReturn) : part
     noteReturn(target)
-    if (route === 'reply' && isRepositoryRead(use.access.receiver, use.access.key))
-      this.shared.watch(target, use.name, 'proxy').wasLoaded = true
+    if (route === 'reply')
+      this.shared.noteResult(target, isRepositoryRead(use.access.receiver, use.access.key))
     return this.view(target, {
       ...access,
       document: this.createDocument(target, use, false),
@@ -347,7 +347,7 @@ export class ValueTransfer {
       method: use.name,
       isDraft,
       copier: this.createCopier(use, (part) => this.shared.watch(part, use.name, 'direct')),
-      holdsAny: (objects) => holdsAny(this.fake.root, objects),
+      holdsAny: (objects) => reachesAny(this.fake.root, objects, this.fake.context.classes.clients),
     })
   }
 

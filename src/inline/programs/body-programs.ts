@@ -39,6 +39,7 @@ export function shareProgramsBetweenRuns(
     if (run === undefined) return null
     const fakes = getFakes()
     const clients = listClients(options?.modules, fakes)
+    for (const specifier of clients.keys()) fakes.usage.noteModule(specifier, false)
     const callsOfRun = getOrCreate(calls, run.environment, () => [])
     const index = callsOfRun.length
     callsOfRun.push((boundary) => new ProgramCaller(run, boundary, fakes, clients))

@@ -6,6 +6,7 @@ import { types } from 'node:util'
 import type { Boundary, FakeCaller } from '../../programs/fakes/boundary.ts'
 import { assert } from '../../simulator/kernel/errors.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
+import type { FakeUsage } from '../fakes/fake-usage.ts'
 import { jestFile } from '../jest/jest-state.ts'
 import type { NodeDescriber } from '../report/node-describer.ts'
 import { Incarnation } from '../run/incarnation.ts'
@@ -24,6 +25,7 @@ import { Listeners } from './listeners.ts'
 type Method = (...args: unknown[]) => unknown
 
 interface Fakes {
+  readonly usage: FakeUsage
   has(name: string): boolean
   receive(node: Incarnation, message: AnyMessage): boolean
 }
@@ -60,12 +62,12 @@ export function callTestMethod(args: unknown[], call: (args: unknown[]) => unkno
 export class ProgramCaller extends Incarnation implements FakeCaller {
   override readonly describer: NodeDescriber | undefined
   readonly boundary: Boundary
-  readonly modules: ReadonlyMap<string, object>
   readonly testGlobals = (jestFile?.sandbox ?? globalThis) as typeof globalThis
   readonly assignedFunctions = new AssignedFunctions()
   readonly listeners = new Listeners()
   protected override readonly refusalReason = ''
   private readonly fakes: Fakes
+  private readonly modules: ReadonlyMap<string, object>
   private isTurnRequested = false
 
   constructor(
@@ -89,6 +91,11 @@ export class ProgramCaller extends Incarnation implements FakeCaller {
 
   get hasListeners(): boolean {
     return !this.listeners.isEmpty
+  }
+
+  loadModule(specifier: string): object | undefined {
+    if (this.modules.has(specifier)) this.fakes.usage.noteModule(specifier, true)
+    return this.modules.get(specifier)
   }
 
   isFake(node: string): boolean {

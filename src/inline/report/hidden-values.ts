@@ -37,6 +37,12 @@ export function listCapturedVariables(
   })
 }
 
+/** Lists the target and the handler of a proxy, and runs none of its traps. */
+export function listProxyParts(proxy: object): unknown[] {
+  const entries = inspect(proxy, (id) => listEntries(getProperties(id).internalProperties))
+  return entries.map(([, value]) => value).filter((value) => Object(value) === value)
+}
+
 /** Returns `undefined` for a native or bound function. */
 export function findFunctionLocation(task: object): Debugger.Location | undefined {
   return inspect(task, (id) => [findInternalProperty(id, '[[FunctionLocation]]')?.value])[0]
@@ -91,7 +97,7 @@ function getProperties(objectId: string) {
   return post<Result>('Runtime.getProperties', { objectId, ownProperties: true })
 }
 
-function listEntries(properties: readonly Runtime.PropertyDescriptor[] = []): Entry[] {
+function listEntries(properties: readonly Runtime.InternalPropertyDescriptor[] = []): Entry[] {
   return properties.map(({ name, value }) => {
     if (value?.objectId === undefined) return [name, value?.unserializableValue ?? value?.value]
     const functionDeclaration = `function () { ${slot} = this }`

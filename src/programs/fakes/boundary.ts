@@ -63,10 +63,10 @@ export interface FakeCaller {
   readonly isAlive: boolean
   /** The globals of the test's code. Only Jest's differ from those of lightcone. */
   readonly testGlobals: typeof globalThis
-  /** The clients that replace modules, by specifier without `node:`. */
-  readonly modules: ReadonlyMap<string, object>
   /** Whether a fake may still call a function that the process has passed to it. */
   readonly hasListeners: boolean
+  /** Returns the client that replaces a module, if any. The specifier has no `node:`. */
+  loadModule(specifier: string): object | undefined
   isFake(node: string): boolean
   /** Runs an event of the process, and then the native promise callbacks that it made ready. */
   runEvent(turn: () => void): void

@@ -13,7 +13,7 @@ const getLoadedFakes = perProcess(() => new Map<string, object>())
 /** Returns `undefined` unless a fake replaces the module. */
 export function findFakeModule(specifier: string, boundary: Boundary): object | undefined {
   const name = specifier.replace(/^node:/, '')
-  const client = boundary.caller.modules.get(name)
+  const client = boundary.caller.loadModule(name)
   return (
     client && getOrCreate(getLoadedFakes(), name, () => createFakeModule(name, client, boundary))
   )

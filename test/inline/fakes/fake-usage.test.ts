@@ -1,6 +1,8 @@
-import { simulated } from 'lightcone/inline'
+import { program } from 'lightcone/host'
+import { type Sim, simulated } from 'lightcone/inline'
 import { expect, test } from 'vitest'
-import { listWarnings } from '../run-once.ts'
+import { writeTempFile } from '../../programs/inline-programs.ts'
+import { listWarnings, runOnce } from '../run-once.ts'
 import { drops, Store, search } from './stores.ts'
 
 test('only a fake that is used without any call is named', async () => {
@@ -36,3 +38,19 @@ test('a test without any call to fail names its synchronous fake', () =>
   expect(search(drops, (sim) => sim.fake('kv', new Map()).get('a'))).rejects.toThrow(
     "the fake 'kv' was used",
   ))
+
+test('a key of modules gets a note if no program loads it', async () => {
+  const files = ['', "await import('mail')"].map((code) => writeTempFile(code, 'main.mjs'))
+  const body = async (sim: Sim) => {
+    const mail = sim.fake('mail', { async send() {} })
+    for (const [index, file] of files.entries())
+      sim.node(`api${index}`, program(file, { modules: { mail, './mail.js': mail } }))
+    await sim.sleep(1_000_000)
+  }
+  expect(await listWarnings(body)).toEqual([])
+  await expect(
+    runOnce(body, { diagnostics: { 'unloaded-module': 'error' } }),
+  ).rejects.toMatchObject({
+    diagnostics: [{ code: 'unloaded-module', subject: './mail.js' }],
+  })
+})

@@ -464,3 +464,44 @@ test('the test may fill a table that the fake has returned', async () => {
   }
   expect(await listWarnings(body)).toEqual([])
 })
+
+const forgetSave =
+  (read: () => () => Row, wrap: <Fake extends object>(fake: Fake) => Fake) => async (sim: Sim) => {
+    const getRow = read()
+    const row = await sim.fake('db', wrap({ ofId: async () => getRow(), async add() {} })).ofId()
+    await row.increment()
+  }
+
+test.for<[string, () => Row, <Fake extends object>(fake: Fake) => Fake]>([
+  ['a closure, beside a write named add', createClosureCounter, (fake) => fake],
+  ['an async method, beside a write named add', () => new AsyncMutator(), (fake) => fake],
+  ['a closure, behind a proxy', createClosureCounter, (fake) => new Proxy(fake, {})],
+  ['private fields, behind a proxy', () => new PrivateCounter(), (fake) => new Proxy(fake, {})],
+  [
+    "private fields, in a proxy's handler",
+    () => new PrivateCounter(),
+    (fake) => new Proxy({} as typeof fake, { get: (_, key) => Reflect.get(fake, key) }),
+  ],
+])('a changed row with %s gets a note, unless it is a copy', async ([, create, wrap]) => {
+  const strict = { diagnostics: { 'unchecked-row': 'error' } } as const
+  const readStored = () => {
+    const stored = create()
+    return () => stored
+  }
+  expect(await listWarnings(forgetSave(readStored, wrap))).toEqual([])
+  await expect(runOnce(forgetSave(readStored, wrap), strict)).rejects.toThrow('[unchecked-row:db/')
+  await runOnce(
+    forgetSave(() => create, wrap),
+    strict,
+  )
+})
+
+test("a document's nested change does not reach a row behind a proxy", () =>
+  runOnce(async (sim) => {
+    const row = { tags: ['a'] }
+    const db = sim.fake('db', new Proxy({ get: async () => ({ ...row, async validate() {} }) }, {}))
+    const document = await db.get()
+    document.tags.push('b')
+    await document.validate()
+    expect(row.tags).toEqual(['a'])
+  }))

@@ -25,6 +25,8 @@ export interface Instance {
   isFromService: boolean
   /** Whether it was read from a repository, which has a method to save it. */
   wasLoaded: boolean
+  /** Whether any call has returned it. */
+  wasResult: boolean
   wasArgument: boolean
   wasReturned: boolean
   /** Whether it last passed from the service to the fake. */
@@ -88,6 +90,7 @@ export function createInstance(value: object, method: string): Instance {
     isDeep: false,
     isFromService: false,
     wasLoaded: false,
+    wasResult: false,
     wasArgument: false,
     wasReturned: false,
     wasSaved: false,

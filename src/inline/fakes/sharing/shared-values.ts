@@ -16,6 +16,7 @@ import {
   findHeld,
   holdsAny,
   listClosureState,
+  reachesAny,
   readPrivateFields,
 } from '../held-objects.ts'
 import {
@@ -37,6 +38,7 @@ import {
   type Part,
 } from './shared-parts.ts'
 import { createSharingError, warnOfAsyncMethod, warnOfSharing } from './sharing-messages.ts'
+import type { UncheckedRows } from './unchecked-rows.ts'
 
 export type Side = 'service' | 'fake'
 
@@ -52,6 +54,7 @@ export class SharedValues {
   private readonly root: object
   private readonly run: RunState
   private readonly classes: ClassObserver
+  private readonly unchecked: UncheckedRows
   private readonly instances = new Map<object, Instance>()
   private readonly parts = new Map<object, Part>()
   private readonly searchCounts = new Map<string, number>()
@@ -68,11 +71,18 @@ export class SharedValues {
   /** The objects of which the service has assigned a field through a proxy. */
   private readonly assigned = new WeakSet<object>()
 
-  constructor(name: string, root: object, run: RunState, classes: ClassObserver) {
+  constructor(
+    name: string,
+    root: object,
+    run: RunState,
+    classes: ClassObserver,
+    unchecked: UncheckedRows,
+  ) {
     this.name = name
     this.root = root
     this.run = run
     this.classes = classes
+    this.unchecked = unchecked
   }
 
   private has(value: object): boolean {
@@ -108,6 +118,24 @@ export class SharedValues {
       }
       part.wasReturned = true
     }
+  }
+
+  /** Call it for a watched value in a reply. */
+  noteResult(value: object, isLoaded: boolean): void {
+    const instance = this.instances.get(value)!
+    instance.wasResult = true
+    instance.wasLoaded ||= isLoaded
+  }
+
+  /** Call it when a method starts, and call its result when that has ended. */
+  watchMethod(receiver: object | undefined, key: PropertyKey | undefined): () => void {
+    const instance = receiver && this.instances.get(receiver)
+    if (!instance?.wasResult) return () => {}
+    // A loaded row is compared, unless a proxy hides it.
+    const isUnchecked = () =>
+      this.reaches([instance.value]) &&
+      !(instance.wasLoaded && holdsAny(this.root, [instance.value]))
+    return this.unchecked.watchMethod(this.name, instance, String(key), isUnchecked)
   }
 
   noteArgument(value: object, method: string): void {
@@ -252,7 +280,13 @@ export class SharedValues {
   /** Returns the first of the changed objects that the fake is known to hold. */
   private warnIfHeld(changed: readonly object[], isAuthorKnown = true): Part | undefined {
     const held = findHeld(this.root, changed)
-    if (held === 'none') return undefined
+    if (held === 'none') {
+      for (const value of changed)
+        this.unchecked.checkProxies(this.name, this.parts.get(value)!.owner, () =>
+          this.reaches([value]),
+        )
+      return undefined
+    }
     const part = this.parts.get(isObject(held) ? held : changed[0]!)!
     warnOfSharing(this.name, part.owner, isAuthorKnown && isObject(held))
     return isObject(held) ? part : undefined
@@ -267,6 +301,15 @@ export class SharedValues {
     const original = isObject(held) && this.records.get(held)!
     if (original && listClosureState(original.value).length > 0)
       warnOfSharing(this.name, original, false)
+    for (const row of held === 'none' ? rows : []) {
+      const subject = this.records.get(row)!
+      const isHidden = () => this.reaches([row]) && listClosureState(subject.value).length > 0
+      this.unchecked.checkProxies(this.name, subject, isHidden)
+    }
+  }
+
+  private reaches(objects: readonly object[]): boolean {
+    return reachesAny(this.root, objects, this.classes.clients)
   }
 
   private inferIntent(part: Part, before: Entries): Intent {

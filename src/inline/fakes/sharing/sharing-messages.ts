@@ -1,9 +1,9 @@
 import { classify, className } from '../../../simulator/data/kind.ts'
-import { emitDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
+import { type Diagnostic, emitDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import type { Instance } from './shared-parts.ts'
 
-type Subject = Pick<Instance, 'value' | 'method'>
+export type Subject = Pick<Instance, 'value' | 'method'>
 
 const advice =
   'Let the fake store a copy, as in rows.set(row.id, structuredClone(row.toJSON())), and build a new instance for each read (see docs/fake-rules.md#shared-instances).'
@@ -33,12 +33,31 @@ export function createSharingError(fake: string, subject: Subject, problem: stri
   )
 }
 
-function warn(fake: string, { value }: Subject, finding: string): void {
-  emitDiagnostic({
-    code: 'shared-with-fake',
+export function createProxyNote(fake: string, subject: Subject): Diagnostic {
+  const finding = `your code may have changed ${describe(fake, subject)}. The fake holds it behind a Proxy, where a missing save goes unnoticed.`
+  return createDiagnostic('unchecked-row', fake, subject, finding)
+}
+
+export function createMethodNote(fake: string, subject: Subject, method: string): Diagnostic {
+  const finding = `your code called ${method}(), which changed ${describe(fake, subject)}. That is right for a handle, such as a lock or a table. For stored data, a missing save goes unnoticed.`
+  return createDiagnostic('unchecked-row', fake, subject, finding)
+}
+
+function warn(fake: string, subject: Subject, finding: string): void {
+  emitDiagnostic(createDiagnostic('shared-with-fake', fake, subject, finding))
+}
+
+function createDiagnostic(
+  code: Diagnostic['code'],
+  fake: string,
+  { value }: Subject,
+  finding: string,
+): Diagnostic {
+  return {
+    code,
     subject: `${fake}/${className(value)}`,
     message: `${finding} ${advice}`,
-  })
+  }
 }
 
 function describe(fake: string, { value, method }: Subject): string {

@@ -1,0 +1,131 @@
+// Observes what a fake's method does with its signal. The fake gets its caller's own object, so the
+// members of that object are wrapped for the rest of the run.
+
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { getOrCreate } from '../../../simulator/data/collections.ts'
+import type { Incarnation } from '../../run/incarnation.ts'
+import { getCurrentOwner, runWithOwner } from '../../run/ownership.ts'
+import type { RunState } from '../../run/run-state.ts'
+
+type ListenerArguments = Parameters<EventTarget['addEventListener']>
+
+const currentUse = new AsyncLocalStorage<SignalUse>()
+
+const runningUses = new WeakMap<AbortSignal, Set<SignalUse>>()
+
+/** What one execution of a method has done with its signal. */
+export class SignalUse {
+  readonly signal: AbortSignal
+  readonly server: Incarnation
+  readonly listeners = new Set<ListenerArguments[1]>()
+  /** Whether it has read the signal's state, or added a listener. */
+  isUsed = false
+  /** Whether it has learned in either way that the signal has fired. */
+  hasSeenAbort = false
+  /** Whether a listener runs even if it is added after the signal has fired. */
+  callsLateListeners = false
+
+  constructor(signal: AbortSignal, server: Incarnation) {
+    this.signal = signal
+    this.server = server
+  }
+
+  observe(execute: () => Promise<unknown>): Promise<unknown> {
+    const { signal, server } = this
+    const uses = getOrCreate(runningUses, signal, () => wrapMembers(signal, server.run))
+    const finish = () => uses.delete(this)
+    uses.add(this)
+    const outcome = currentUse.run(this, execute)
+    outcome.then(finish, finish)
+    return outcome
+  }
+
+  noteRead(): void {
+    this.isUsed = true
+    this.hasSeenAbort ||= hasFired(this.signal)
+  }
+
+  noteListener(listener: ListenerArguments[1]): void {
+    const { signal, listeners } = this
+    this.isUsed = true
+    listeners.add(listener)
+    if (!this.callsLateListeners || !hasFired(signal)) return
+    this.server.wake(() => {
+      if (!listeners.has(listener) || !runningUses.get(signal)?.has(this)) return
+      this.hasSeenAbort = true
+      const event = Object.defineProperty(new Event('abort'), 'target', { value: signal })
+      if (typeof listener === 'function') listener.call(signal, event)
+      else listener.handleEvent(event)
+    })
+  }
+}
+
+const hasFired = (signal: AbortSignal) => Reflect.get(AbortSignal.prototype, 'aborted', signal)
+
+/** Returns the set to which the running uses must be added. */
+function wrapMembers(signal: AbortSignal, run: RunState): Set<SignalUse> {
+  const uses = new Set<SignalUse>()
+  const { throwIfAborted, addEventListener, removeEventListener } = signal
+  const findUse = () => {
+    const use = currentUse.getStore()
+    // A callback runs in the method's async context, but is its caller's code.
+    return use?.signal === signal && use.server === getCurrentOwner() ? use : undefined
+  }
+  const members = {
+    get aborted() {
+      findUse()?.noteRead()
+      return hasFired(signal)
+    },
+    get onabort() {
+      return Reflect.get(AbortSignal.prototype, 'onabort', signal)
+    },
+    set onabort(handler) {
+      // Node.js adds a listener of its own, but only for the first handler.
+      runWithOwner(null, () => Reflect.set(AbortSignal.prototype, 'onabort', handler, signal))
+      if (handler) findUse()?.noteListener(handler)
+    },
+    throwIfAborted() {
+      findUse()?.noteRead()
+      throwIfAborted.call(signal)
+    },
+    addEventListener(...args: ListenerArguments) {
+      addEventListener.apply(signal, args)
+      findUse()?.noteListener(args[1])
+    },
+    removeEventListener(...args: ListenerArguments) {
+      removeEventListener.apply(signal, args)
+      for (const use of uses) use.listeners.delete(args[1])
+    },
+  }
+  for (const [name, member] of Object.entries(Object.getOwnPropertyDescriptors(members))) {
+    // The test may have a spy there.
+    if (Object.hasOwn(signal, name)) continue
+    Reflect.defineProperty(signal, name, { ...member, enumerable: false })
+    run.cleanups.push(() => Reflect.deleteProperty(signal, name))
+  }
+  run.cleanups.push(() => {
+    runningUses.delete(signal)
+    currentUse.disable()
+  })
+  return uses
+}
+
+/** Each signal gets one listener, since Node warns of more than ten. */
+const handlersBySignal = new WeakMap<AbortSignal, Set<() => void>>()
+
+/** Calls `handler` if the signal fires during the run. */
+export function watchSignal(signal: AbortSignal, run: RunState, handler: () => void): void {
+  if (!handlersBySignal.has(signal)) {
+    const handlers = new Set<() => void>()
+    const listener = () => {
+      for (const each of handlers) each()
+    }
+    handlersBySignal.set(signal, handlers)
+    signal.addEventListener('abort', listener)
+    run.cleanups.push(() => {
+      signal.removeEventListener('abort', listener)
+      handlersBySignal.delete(signal)
+    })
+  }
+  handlersBySignal.get(signal)!.add(handler)
+}
