@@ -17,7 +17,7 @@ const runningUses = new WeakMap<AbortSignal, Set<SignalUse>>()
 export class SignalUse {
   readonly signal: AbortSignal
   readonly server: Incarnation
-  readonly listeners = new Set<ListenerArguments[1]>()
+  readonly listeners: Set<ListenerArguments[1]> = new Set()
   /** Whether it has read the signal's state, or added a listener. */
   isUsed = false
   /** Whether it has learned in either way that the signal has fired. */
