@@ -11,6 +11,9 @@ import type { Run } from '../simulator/simulation/simulation.ts'
 import { readFailure } from './corpus.ts'
 import { describeHostDifferences } from './host.ts'
 
+/** A failing run ends with its violation, and with the crash of a node that threw. */
+const failureEventsMax = 2
+
 const staleAdvice =
   'No run near it fails, but it may no longer detect its bug. Unless you have fixed that, search for the failure again, and save it as a file.'
 
@@ -50,24 +53,23 @@ export function describePassingReplay(named: NamedFailure, run: Run, stale?: str
 }
 
 function compareRuns({ trail, hash }: FailureRecord, run: Run): string {
-  const same = 'Its run has the saved events up to the failure.'
-  if (trail === undefined) return run.hash === hash ? same : 'Its run is not the saved one.'
+  if (trail === undefined) return `Its run is ${run.hash === hash ? '' : 'not '}the saved one.`
   const divergence = findDivergence(trail, run.trace!.events)
-  // The last saved event is the violation.
-  if (divergence === null || divergence.sharedEvents >= trail.events - 1) return same
-  const first = divergence.sharedEvents + 1
-  const last = divergence.sharedEvents + divergence.rangeLength
-  if (last >= trail.events)
-    return `Its run has at least the first ${divergence.sharedEvents} of the ${trail.events} saved events.`
+  if (divergence === null) return 'Its run is the saved one.'
+  const { sharedEvents, rangeLength } = divergence
+  const first = sharedEvents + 1
+  const last = sharedEvents + rangeLength
+  if (last > trail.events - failureEventsMax)
+    return `Its run is the saved one up to event ${sharedEvents} of ${trail.events}, just before the failure.`
   const position = first === last ? `at event ${first}` : `within events ${first} to ${last}`
-  return `Its run is not the saved one: they diverge ${position} of ${trail.events}. The code has changed, or it uses a value from outside the run, such as a random id of a module.`
+  return `Its run is not the saved one: they diverge ${position} of ${trail.events}. The code has changed, or it depends on something outside the run, such as the machine or an id that a module draws.`
 }
 
 /** For the name of a guided, systematic or race run, which has a plan only if it fails. */
-export function describePassingSearch(seed: string | number): Diagnostic {
+export function describeNameAsSeed(seed: string, reason: string): Diagnostic {
   return {
     code: 'stale-replay',
-    subject: `${seed}`,
-    message: `'${seed}' does not fail, so its name was run as an ordinary seed. That does not show a fix: a search makes other runs once the code or lightcone has changed. Remove the option seed to search again, and keep the saved failure instead.`,
+    subject: seed,
+    message: `'${seed}' was run as an ordinary seed, because ${reason}. The pass does not show a fix: a search makes other runs once the code or lightcone has changed. Search again without the option seed, and keep the saved failure instead.`,
   }
 }

@@ -8,7 +8,7 @@ import { writeFailure } from './corpus.ts'
 import { formatPath, getReportFolder, projectFolder } from './project.ts'
 
 /** Six lines of a report. */
-const tokenLengthMax = 720
+export const tokenLengthMax = 720
 
 /**
  * Returns the argument of `replay` for a failure outside the corpus: its token or, if that is long,
@@ -20,8 +20,8 @@ export function createReplayArgument(
   project = projectFolder(),
   createRecord = (): FailureRecord => parseToken(token),
 ): string {
-  // The choice and the name are the same on every machine.
-  const { host: _, ...portable } = parseToken(token)
+  // Without the optional fields, the choice and the name are the same on every machine.
+  const { host: _host, shrunkFrom: _original, ...portable } = parseToken(token)
   const key = encodeToken(portable)
   if (key.length <= tokenLengthMax) return token
   const name = `failure-${createHash('sha256').update(key).digest('hex').slice(0, 12)}.json`

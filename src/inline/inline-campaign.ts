@@ -3,7 +3,7 @@
 // run is repeated before and after the others, and a failing run before it is reported.
 
 import { appendHostDifferences } from '../corpus/host.ts'
-import { describePassingSearch, type NamedFailure } from '../corpus/named-replay.ts'
+import { describeNameAsSeed, type NamedFailure } from '../corpus/named-replay.ts'
 import type { Batch } from '../explore/batch.ts'
 import { evaluateBatch } from '../explore/batch-verdict.ts'
 import { Campaign, type RunExecutor } from '../explore/campaign.ts'
@@ -132,7 +132,7 @@ export class InlineCampaign {
   /** @throws the error of the first unexpected failure, or a UsageError. */
   *run(jobSettings: JobSettings | null): PausingSequence<SimulatedResult> {
     const { scenario, files, options, campaign } = this
-    const selected = files.readSelected(options.replay)
+    const selected = files.readSelected(options.replay, scenario)
     this.givenPlan = selected?.failure.plan ?? options.plan ?? this.findGuidedPlan()
     const lost = this.givenPlan && describeLostOperation(this.givenPlan, this.inline.workload)
     if (lost) {
@@ -239,7 +239,8 @@ export class InlineCampaign {
         ? `'${run.plan.seed}' does not fail, but the ordinary seed of that name does.`
         : origin,
     )
-    if (replacesSearch) this.diagnostics.found.add(describePassingSearch(run.plan.seed))
+    if (replacesSearch)
+      this.diagnostics.found.add(describeNameAsSeed(run.plan.seed, 'that run does not fail now'))
     const { trace, calls: _, ...withoutTrace } = run
     this.hasAimableRun ||= hasAimableFaults(selectVariant(this.scenario, run.plan))
     if (this.runs.length < this.limits.keptRunsMax)

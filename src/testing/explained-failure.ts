@@ -1,7 +1,7 @@
 import { basename } from 'node:path'
 import { createFailureSource } from '../corpus/host.ts'
 import { projectFolder } from '../corpus/project.ts'
-import { createReplayArgument } from '../corpus/replay-argument.ts'
+import { createReplayArgument, tokenLengthMax } from '../corpus/replay-argument.ts'
 import { formatCommand } from '../corpus/shell-command.ts'
 import { UnshrunkFailure } from '../corpus/unshrunk-failure.ts'
 import { listSections } from '../explore/explain/explanation-text.ts'
@@ -12,7 +12,7 @@ import {
   createRecordFromExplanation,
 } from '../explore/replay/create-failure-record.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
-import { encodeToken } from '../explore/replay/token.ts'
+import { encodeTokenWithOriginal } from '../explore/replay/token-original.ts'
 import { createRunCache, type RunCache } from '../explore/shrink/run-cache.ts'
 import { restrictToProperty } from '../explore/shrink/trial-runner.ts'
 import {
@@ -140,7 +140,7 @@ function formatReplayHints(
   cache: RunCache | undefined,
 ): string[] {
   const { property } = record
-  const token = encodeToken(record)
+  const token = encodeTokenWithOriginal(scenario, record, tokenLengthMax)
   const target = createReplayArgument(token, projectFolder(), () =>
     addSchedule(scenario, record, cache),
   )

@@ -41,7 +41,7 @@ export interface FailureRecord {
   readonly versions?: readonly string[]
   /** Where it was found. Absent in older records. */
   readonly host?: HostSettings
-  /** If an inline test got the failure from a token, its digest. Then no plan here is unshrunk. */
+  /** If an inline test got the failure from a token, its digest. `original` may then be shrunk. */
   readonly fromToken?: string
   readonly property: string
   /** Set if the run failed an `assert` function of `check`, which only a test can evaluate. */
@@ -50,6 +50,8 @@ export interface FailureRecord {
   readonly plan: Plan
   /** The plan from which `plan` was shrunk. Absent in tokens and in older records. */
   readonly original?: Plan
+  /** @internal In a test's token, that plan or the seed which gives it. */
+  readonly shrunkFrom?: Plan | string
   /** The trace hash of the plan's run, with only this property checked. */
   readonly hash: string
   /** The violation message. */

@@ -35,14 +35,15 @@ export function encodeToken({
   host,
   sameTitle,
   testRunner,
+  shrunkFrom,
 }: FailureRecord): string {
   const fields: unknown[] = [engine, scenario, property, hash, plan]
   if (trail !== undefined) {
     const { events, every, hashes } = downsampleTrail(trail, trailHashesMax)
     fields.push(events, every, hashes)
     // Releases up to 0.7.0 ignore a field at this position.
-    if (host ?? sameTitle ?? testRunner)
-      fields.push(withoutUndefined({ host, sameTitle, testRunner }))
+    const optionalFields = withoutUndefined({ host, sameTitle, testRunner, shrunkFrom })
+    if (Object.keys(optionalFields).length > 0) fields.push(optionalFields)
   }
   if (failsAssertion) fields.push(true)
   const body = encode(serialize(fields))

@@ -290,8 +290,9 @@ function saveExplained(
   { run, unshrunk, cache, searchOptions }: AnnouncedFailure,
 ): string[] {
   if (unshrunk === undefined && searchOptions === null) return []
-  const record = createRecordFromExplanation(explanation, files.source)
-  const discovery = { seed: run.plan.seed, searchOptions, hasTitle: files.hasTitle }
+  // A failure that is shrunk once more keeps its first original.
+  const record = { ...createRecordFromExplanation(explanation, files.source), ...files.source }
+  const discovery = { scenario, seed: run.plan.seed, searchOptions, hasTitle: files.hasTitle }
   const formatAdvice = (savedPath?: string) =>
     formatReplayAdvice(record, { ...discovery, savedPath })
   if (unshrunk === undefined) return formatAdvice()

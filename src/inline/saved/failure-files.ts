@@ -15,8 +15,10 @@ import { formatPath } from '../../corpus/project.ts'
 import type { FailureSource } from '../../explore/replay/create-failure-record.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
+import { restoreOriginal } from '../../explore/replay/token-original.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { digest } from '../../testing/viewer-link.ts'
 import { type CallName, jestFile } from '../jest/jest-state.ts'
 
@@ -46,7 +48,7 @@ export class FailureFiles {
   hasTakenRequest = false
   private readonly testTitle: string | undefined
   private readonly sameTitle: FailureRecord['sameTitle']
-  private fromToken: string | undefined
+  private token: FailureRecord | undefined
 
   /** @param call `null` if the test runner does not say which test is running. */
   constructor(
@@ -85,7 +87,7 @@ export class FailureFiles {
   }
 
   /** Returns the one failure that the `replay` option or the environment selects, if any. */
-  readSelected(replay: string | undefined): NamedFailure | null {
+  readSelected(replay: string | undefined, scenario: Scenario): NamedFailure | null {
     const named = replay === undefined ? readRequestedFailure() : readNamedFailure(replay)
     if (named === null) return null
     const selected = named.path === undefined ? this.resolveToken(named.failure) : named
@@ -94,8 +96,9 @@ export class FailureFiles {
         listOwnerNames(selected).includes(this.name) && this.mayOwn(selected.failure)
       if (!this.hasTakenRequest) return null
     }
-    this.fromToken = selected.failure.fromToken
-    return selected
+    if (selected.path !== undefined) return selected
+    this.token = restoreOriginal(scenario, selected.failure)
+    return { failure: this.token }
   }
 
   /** Prefers the test's file of the same failure, which also has its schedule. */
@@ -124,14 +127,18 @@ export class FailureFiles {
     return this.sameTitle ? `${this.testFile} ${this.sameTitle.position}` : this.testFile
   }
 
-  /** The fields of a saved failure that identify its test. */
+  /** The fields of a saved failure that identify its test, and those that a token passes on. */
   get source(): FailureSource &
-    Pick<FailureRecord, 'test' | 'testTitle' | 'sameTitle' | 'testRunner' | 'fromToken'> {
+    Pick<
+      FailureRecord,
+      'test' | 'testTitle' | 'sameTitle' | 'testRunner' | 'fromToken' | 'original'
+    > {
     return {
       ...createFailureSource(this.name),
       ...(this.testName !== undefined && { test: this.testName }),
       ...(this.testTitle !== undefined && { testTitle: this.testTitle }),
-      ...(this.fromToken !== undefined && { fromToken: this.fromToken }),
+      ...(this.token?.fromToken && { fromToken: this.token.fromToken }),
+      ...(this.token?.original && { original: this.token.original }),
       ...(this.sameTitle && { sameTitle: this.sameTitle }),
       ...(jestFile && { testRunner: 'jest' }),
     }

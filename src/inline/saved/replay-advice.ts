@@ -3,13 +3,15 @@
 import { formatHostSettings } from '../../corpus/host.ts'
 import { formatTestCommand, replayVariable } from '../../corpus/inline-failure.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
-import { encodeToken } from '../../explore/replay/token.ts'
+import { encodeTokenWithOriginal } from '../../explore/replay/token-original.ts'
 import { formatSeedArgument, parseRunName } from '../../explore/run-name.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 
 /** Fits a command line of every shell, and a screen beside the report. */
 const tokenLengthMax = 2_000
 
 interface Discovery {
+  readonly scenario: Scenario
   /** The seed label of the run before it was shrunk. */
   readonly seed: string
   /** The options that determine the test's systematic runs; `null` if it was given its run. */
@@ -31,7 +33,7 @@ export function formatReplayAdvice(record: FailureRecord, discovery: Discovery):
   }
   const lines = savedPath === undefined ? [] : [formatReplay('To run it alone', savedPath)]
   if (searchOptions === null) return lines
-  const token = encodeToken(record)
+  const token = encodeTokenWithOriginal(discovery.scenario, record, tokenLengthMax)
   if (token.length <= tokenLengthMax)
     return [formatReplay('To run it alone, on any machine', token)]
   // All systematic runs of a test have one label.

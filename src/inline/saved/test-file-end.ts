@@ -18,7 +18,8 @@ import type { DiagnosticLevels } from '../../simulator/kernel/diagnostics.ts'
 import { getErrorMessage, UsageError } from '../../simulator/kernel/errors.ts'
 import { reportDiagnostics } from '../../testing/report-diagnostics.ts'
 import { type DeclaredTest, jestFile, type TestFile } from '../jest/jest-state.ts'
-import { findVitestFile, onVitestWorkerEnd } from '../vitest/vitest-file.ts'
+import { findJobChannel } from '../jobs/job-messages.ts'
+import { findVitestFile } from '../vitest/vitest-file.ts'
 import type { FailureFiles } from './failure-files.ts'
 import { findOrphanedFailures } from './orphaned-failures.ts'
 import { ProjectFiles } from './project-files.ts'
@@ -30,7 +31,6 @@ interface Call {
 
 const callsByFile = new WeakMap<TestFile, Call[]>()
 let processFile: TestFile | undefined
-let hasCheckedRequest = false
 
 export function registerCall(files: FailureFiles, levels: DiagnosticLevels | undefined): void {
   const file = jestFile ?? findVitestFile() ?? getProcessFile(files.testFile)
@@ -46,12 +46,10 @@ export function watchTestFile(file: TestFile): Call[] {
   })
 }
 
-/** If a filter names a test that has been renamed, vitest runs no test and no hook of its file. */
+/** If a filter names a test that has been renamed, nothing calls `simulated`. */
 export function watchForSkippedReplay(): void {
-  if (!process.env[replayVariable]) return
-  onVitestWorkerEnd((path) => {
-    if (!hasCheckedRequest) requireRequestTaken(path, [])
-  })
+  const file = process.env[replayVariable] && !findJobChannel() && findVitestFile()
+  if (file) watchTestFile(file)
 }
 
 /** Under other test runners, the tests are known to have ended only when their process does. */
@@ -96,7 +94,6 @@ function mergeLevels(calls: readonly Call[]): DiagnosticLevels {
 
 /** @throws UsageError if neither this test file nor another can take the requested failure. */
 function requireRequestTaken(path: string, calls: readonly FailureFiles[]): void {
-  hasCheckedRequest = true
   if (calls.some(({ hasTakenRequest }) => hasTakenRequest)) return
   const requested = readRequestedFailure()
   if (requested === null || mayBelongElsewhere(requested, path)) return

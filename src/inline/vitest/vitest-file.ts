@@ -2,6 +2,7 @@ import { resolve } from 'node:path'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { DeclaredTest, TestFile } from '../jest/jest-state.ts'
 import {
+  callVitest,
   findVitestExports,
   getTitle,
   getWorker,
@@ -20,18 +21,36 @@ export function findVitestFile(): TestFile | undefined {
     path: resolve(file.filepath),
     onEnd(check) {
       const hook = () => check(listTests(file).map(describeTest))
-      const hooks = findVitestExports()?.TestRunner?.getSuiteHooks(file)
-      // vitest runs these hooks in reverse. A file has none while it is being loaded.
-      if (hooks !== undefined) hooks.afterAll.unshift(hook)
-      else getWorker()!.onCleanup?.(hook)
+      whenCollected(file, () => {
+        if (file.mode === 'skip') runWithoutTests(hook)
+        // vitest runs these hooks in reverse.
+        else findVitestExports()?.TestRunner?.getSuiteHooks(file)?.afterAll.unshift(hook)
+      })
     },
   }))
 }
 
-/** Calls the listener with the path of the current file. Its error fails vitest's whole run. */
-export function onVitestWorkerEnd(listener: (path: string) => void): void {
-  const { filepath, onCleanup } = getWorker() ?? {}
-  if (filepath !== undefined) onCleanup?.(() => listener(resolve(filepath)))
+/** A file is queued until its tests have been declared and filtered. vitest has no event for that. */
+function whenCollected(file: Task, listener: () => void): void {
+  if (file.mode !== 'queued') listener()
+  else
+    Object.defineProperty(file, 'mode', {
+      get: () => 'queued',
+      set(value: string) {
+        Object.defineProperty(file, 'mode', { value, writable: true })
+        whenCollected(file, listener)
+      },
+    })
+}
+
+/** vitest runs no hook of a file whose tests are all skipped. */
+function runWithoutTests(hook: () => void): void {
+  try {
+    hook()
+  } catch (error) {
+    const { name, message } = error as Error
+    callVitest('onUnhandledError', [{ name, message }, 'Unhandled Error'])
+  }
 }
 
 function describeTest(test: Task): DeclaredTest {

@@ -53,7 +53,6 @@ interface WorkerContext {
 interface Worker {
   readonly current?: Task
   readonly filepath?: string
-  readonly onCleanup?: (listener: () => void) => void
   readonly ctx: WorkerContext & { readonly files: readonly { readonly filepath: string }[] }
   readonly rpc: Readonly<Record<string, (...args: unknown[]) => Promise<unknown>>>
   readonly config?: {

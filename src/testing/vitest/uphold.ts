@@ -1,19 +1,27 @@
 import type { MatcherState } from 'vitest'
 import { readFailure } from '../../corpus/corpus.ts'
 import { listHostDifferences } from '../../corpus/host.ts'
-import { describePassingReplay, type NamedFailure } from '../../corpus/named-replay.ts'
+import {
+  describeNameAsSeed,
+  describePassingReplay,
+  type NamedFailure,
+} from '../../corpus/named-replay.ts'
 import { listRunDiagnostics } from '../../explore/batch-diagnostics.ts'
 import { listSeeds } from '../../explore/campaign.ts'
 import { RegressionSearch } from '../../explore/regression/regression-search.ts'
 import { restrictToFailure } from '../../explore/replay/replay.ts'
 import { parseToken } from '../../explore/replay/token.ts'
+import { restoreOriginal } from '../../explore/replay/token-original.ts'
+import { namesSearch } from '../../explore/run-name.ts'
 import { formatSeedCount } from '../../explore/unmet-expectations.ts'
 import { isDebugging } from '../../runner/threads/watchdog.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
+import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { refuseExtraArgument } from '../../simulator/options/extra-arguments.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
+import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import { isScenario, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { findCounterpart } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
@@ -162,6 +170,9 @@ function checkRun(
     const diagnostics = [
       ...listRunDiagnostics(checked, checkedRun, property !== null),
       ...describeVacuousRun(checked, checkedRun),
+      ...(isRepeatable && usesNameAsSeed(scenario, run)
+        ? [describeNameAsSeed(run.plan.seed, 'simulate() repeats no search')]
+        : []),
       ...(wasChecked
         ? []
         : describeFailedScript(scenario, property, [getReplayOptions(run, scenario)])),
@@ -190,6 +201,10 @@ function checkRun(
   }
 }
 
+function usesNameAsSeed(scenario: Scenario, { plan }: Run): boolean {
+  return namesSearch(plan.seed) && equal(plan, planOf(scenario, plan.seed))
+}
+
 function checkSaved(
   state: MatcherState,
   scenario: Scenario,
@@ -206,7 +221,8 @@ function checkSaved(
   const checked = named || state.isNot ? withOnlyProperty(scenario, property) : scenario
   // `.not` is about the plan itself, and the runs of a search would hit the user's breakpoints.
   const search = state.isNot || isDebugging() ? null : new RegressionSearch(checked)
-  const { finding, run, note, stale } = replaySavedFailure(checked, failure, search)
+  const record = search ? restoreOriginal(scenario, failure) : failure
+  const { finding, run, note, stale } = replaySavedFailure(checked, record, search)
   if (finding === 'upheld') {
     const diagnostics = [...listRunDiagnostics(checked, run, checked !== scenario)]
     // This line stays in the suite after the fix, so a pass that leaves no doubt prints nothing.

@@ -1,0 +1,31 @@
+// A shrunk plan has no slack: a delay may be just long enough to fail, until a timeout grows. Files
+// therefore keep the original plan too. That is usually too long for a token, but its seed is not.
+
+import { equal } from '../../simulator/data/equal.ts'
+import { planOf } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import type { FailureRecord } from './failure-record.ts'
+import { encodeToken } from './token.ts'
+
+/** @param lengthMax An original that no seed gives is left out of a token that would be longer. */
+export function encodeTokenWithOriginal(
+  scenario: Scenario,
+  failure: FailureRecord,
+  lengthMax: number,
+): string {
+  const { original } = failure
+  if (original === undefined) return encodeToken(failure)
+  if (equal(original, planOf(scenario, original.seed)))
+    return encodeToken({ ...failure, shrunkFrom: original.seed })
+  const token = encodeToken({ ...failure, shrunkFrom: original })
+  return token.length <= lengthMax ? token : encodeToken(failure)
+}
+
+export function restoreOriginal(
+  scenario: Scenario,
+  { shrunkFrom, ...failure }: FailureRecord,
+): FailureRecord {
+  if (shrunkFrom === undefined) return failure
+  const original = typeof shrunkFrom === 'string' ? planOf(scenario, shrunkFrom) : shrunkFrom
+  return { ...failure, original }
+}
