@@ -3,12 +3,11 @@
 // admitted if some assignment of the outages keeps every budget. The search for one goes through the
 // schedule in time order, and keeps the assignments that differ in the outages still in progress.
 
-import { increment, sum } from '../data/collections.ts'
-import { equal } from '../data/equal.ts'
+import { countBy, increment, sum } from '../data/collections.ts'
 import { filterByBudget } from './budget.ts'
 import type { Fault, TimedFault } from './fault.ts'
-import type { FaultOrigins } from './fault-origins.ts'
-import { type FaultGenerator, type FaultOutlook, sortByTime } from './generator.ts'
+import { type FaultOrigins, listTargetNodes } from './fault-origins.ts'
+import { type FaultGenerator, sortByTime } from './generator.ts'
 import { getEndTime, isRecovery } from './recovery.ts'
 import { faultTraits, getDuration } from './traits.ts'
 
@@ -31,7 +30,7 @@ export function filterByGeneratorBudgets(
   origins: FaultOrigins,
   schedule: readonly TimedFault[],
 ): TimedFault[] {
-  const faults = assignOutages(attribute(origins, schedule), origins.context)
+  const faults = assignOutages(origins, attribute(origins, schedule))
   const rejections = countRejections(origins, faults)
   return faults
     .filter((each) => {
@@ -65,7 +64,7 @@ function attribute(origins: FaultOrigins, schedule: readonly TimedFault[]): Attr
 }
 
 /** Leaves each outage one of its generators, or none if all their budgets are used up. */
-function assignOutages(faults: AttributedFault[], context: FaultOutlook): AttributedFault[] {
+function assignOutages(origins: FaultOrigins, faults: AttributedFault[]): AttributedFault[] {
   const outages = faults.filter(({ drawn }) => isTemporaryOutage(drawn.fault))
   if (outages.every(({ generators }) => generators.length < 2)) return faults
   /** Each has the index of a generator for every outage so far; −1 if the outage is dropped. */
@@ -81,7 +80,7 @@ function assignOutages(faults: AttributedFault[], context: FaultOutlook): Attrib
         const share = active
           .filter((other) => outages[other]!.generators[assignment[other]!] === generator)
           .map((other) => outages[other]!)
-        if (extended.size < assignmentsMax && listRejected(generator, share, context).length === 0)
+        if (extended.size < assignmentsMax && listRejected(origins, generator, share).length === 0)
           extended.set(active.map((other) => assignment[other]).join(), assignment)
       }
     assignments =
@@ -96,31 +95,42 @@ function assignOutages(faults: AttributedFault[], context: FaultOutlook): Attrib
 }
 
 function countRejections(
-  { generators, context }: FaultOrigins,
+  origins: FaultOrigins,
   faults: readonly AttributedFault[],
 ): Map<AttributedFault, number> {
   const counts = new Map<AttributedFault, number>()
-  for (const generator of new Set(generators)) {
+  for (const generator of new Set(origins.generators)) {
     const share = faults.filter((each) => each.generators.includes(generator))
-    for (const rejected of listRejected(generator, share, context)) increment(counts, rejected)
+    for (const rejected of listRejected(origins, generator, share)) increment(counts, rejected)
   }
   return counts
 }
 
-/** As in a guided run, a generator without a budget is assumed to stop one node at a time. */
+/** A generator without a budget may have as many nodes down as it was seen to have. */
 function listRejected(
+  origins: FaultOrigins,
   generator: FaultGenerator,
   share: readonly AttributedFault[],
-  context: FaultOutlook,
 ): AttributedFault[] {
-  const counted = generator.within
-    ? share
-    : share.filter(({ drawn: { fault } }) => 'node' in fault && isTemporaryOutage(fault))
+  const { context } = origins
+  const counted = share.filter(({ drawn }) => generator.within || isTemporaryOutage(drawn.fault))
+  if (counted.length === 0) return []
   const schedule = counted.map(({ drawn }) => drawn)
   const kept =
-    generator.within?.(schedule, context) ?? filterByBudget(schedule, context.nodes, { atMost: 1 })
-  const rejected: AttributedFault[] = []
-  for (const [index, each] of counted.entries())
-    if (!equal(each.drawn, kept[index - rejected.length])) rejected.push(each)
-  return rejected
+    generator.within?.(schedule, context) ??
+    filterByBudget(
+      schedule,
+      context.nodes,
+      { atMost: origins.sampleDownCount(generator) },
+      context.locate,
+    )
+  if (kept.length === counted.length) return []
+  // A user's `within` may return copies, in any order.
+  const toKey = ({ at, fault }: TimedFault) => `${at} ${fault.type} ${listTargetNodes(fault)}`
+  const keptCounts = countBy(kept, toKey)
+  const seenCounts = new Map<string, number>()
+  return counted.filter(({ drawn }) => {
+    const key = toKey(drawn)
+    return increment(seenCounts, key) > (keptCounts.get(key) ?? 0)
+  })
 }

@@ -1,8 +1,9 @@
 import { getOrCreate } from '../data/collections.ts'
 import { Random } from '../kernel/random.ts'
 import { listNamedNodes } from '../network/partition.ts'
+import { filterByBudget } from './budget.ts'
 import { isFaultAction } from './call-fault.ts'
-import type { Fault, Place } from './fault.ts'
+import type { Fault, Place, TimedFault } from './fault.ts'
 import type { FaultGenerator, FaultOutlook } from './generator.ts'
 import { faultLabel } from './label.ts'
 import { defaultLocation } from './outage.ts'
@@ -18,6 +19,7 @@ export class FaultOrigins {
   readonly generators: readonly FaultGenerator[]
   readonly context: FaultOutlook
   private readonly targets = new Map<FaultGenerator, ReadonlySet<string>>()
+  private readonly downCounts = new Map<FaultGenerator, number>()
 
   constructor(generators: readonly FaultGenerator[], context: FaultOutlook) {
     this.generators = generators
@@ -60,6 +62,20 @@ export class FaultOrigins {
     return outage === undefined || this.canDraw(fault) ? fault : outage
   }
 
+  /** Returns the most nodes that are down at once in a sample of a generator's schedules; at least 1. */
+  sampleDownCount(generator: FaultGenerator): number {
+    const { nodes, locate } = this.context
+    return getOrCreate(this.downCounts, generator, () => {
+      let downCount = 1
+      for (const schedule of this.sample(generator)) {
+        const countAdmitted = (atMost: number) =>
+          filterByBudget(schedule, nodes, { atMost }, locate).length
+        while (countAdmitted(downCount) < countAdmitted(Infinity)) downCount++
+      }
+      return downCount
+    })
+  }
+
   private listOfKind(fault: Fault): FaultGenerator[] {
     const label = faultLabel(fault)
     return this.generators.filter(({ kinds }) => kinds.includes(label))
@@ -71,11 +87,15 @@ export class FaultOrigins {
     return this.listTargets(fault).every((target) => targets.has(target))
   }
 
-  private sampleTargets(generator: FaultGenerator): Set<string> {
-    const schedules = Array.from({ length: sampleCount }, (_, number) =>
+  private sample(generator: FaultGenerator): TimedFault[][] {
+    return Array.from({ length: sampleCount }, (_, number) =>
       generator.generate(new Random(`sample ${number}/targets`), this.context),
     )
-    return new Set(schedules.flat().flatMap(({ fault }) => this.listTargets(fault)))
+  }
+
+  private sampleTargets(generator: FaultGenerator): Set<string> {
+    const faults = this.sample(generator).flat()
+    return new Set(faults.flatMap(({ fault }) => this.listTargets(fault)))
   }
 
   /** Each has its type of fault, since a generator may cut the links of nodes that it never stops. */

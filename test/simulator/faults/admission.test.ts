@@ -70,6 +70,17 @@ describe.each([
     expect(crashAll([of('abc'), other], 'abde')).toBe('ad')
   })
 
+  it('let one without a budget take down as many nodes as it draws', () => {
+    const own = { ...of('def', { atMost: 2, downFor: [ms(50), ms(500)] }), within: undefined }
+    expect(crashAll([of('abc'), own], 'def')).toBe('de')
+  })
+
+  it('accept a budget that returns copies in another order', () => {
+    const base = of('def', { atMost: 2 })
+    const within = (schedule) => structuredClone(base.within(schedule, six)).reverse()
+    expect(crashAll([of('abc'), { ...base, within }], 'def')).toBe('de')
+  })
+
   it('give a shared node to the group that has room for it', () => {
     const groups = [of('abc'), of('cde')]
     expect(['ca', 'cd', 'cad', 'cab'].map((nodes) => crashAll(groups, nodes))).toEqual([
