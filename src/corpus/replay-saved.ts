@@ -2,6 +2,11 @@
 
 import { findDisallowedFault } from '../explore/regression/disallowed-fault.ts'
 import { RegressionSearch, recurrenceNote } from '../explore/regression/regression-search.ts'
+import {
+  hasExplicitPins,
+  skipExcessOutages,
+  skipLatePins,
+} from '../explore/regression/skipped-faults.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { acceptsPlan, fitsScenario, replayWithOriginal } from '../explore/replay/original-plan.ts'
 import {
@@ -45,6 +50,8 @@ export interface SavedOutcome {
   readonly note?: string
   /** If it passes without reaching the saved situation, a clause that says what is missing. */
   readonly stale?: string
+  /** If it passes without a fault that the scenario cannot have, a clause that says why not. */
+  readonly skipped?: string
   /** Set if no handler throws, but the failure is that of an `assert` function. */
   readonly needsTest?: true
   /** True if the scenario expects this property to be violated. */
@@ -58,6 +65,7 @@ export interface CheckedFailure {
   /** See `SavedOutcome`. */
   readonly note: string | null
   readonly stale?: string
+  readonly skipped?: string
 }
 
 interface CheckOptions extends SimulationOptions {
@@ -80,9 +88,14 @@ export function checkSavedFailure(
   search: RegressionSearch | null,
   options: CheckOptions = {},
 ): CheckedFailure {
-  const checked = replayAndSearch(scenario, failure, search, options)
+  const withinBudgets = skipExcessOutages(scenario, failure)
+  const record = withinBudgets?.failure ?? failure
+  const reasons = withinBudgets ? [withinBudgets.reason] : []
+  const replayRecord = createReplayer(scenario, record, options, (reason) => reasons.push(reason))
+  const found = replayAndSearch(scenario, record, search, replayRecord, options)
+  const checked = explainSkip(found, reasons[0])
   if (!isStillFailing(checked.result)) return checked
-  const { original } = failure
+  const { original } = record
   // Without a note, the original fails too. If that is allowed, so is the failure.
   if (checked.note === null && original && isAllowed(scenario, original)) return checked
   const fault = findDisallowedFault(scenario, checked.result.run.plan)
@@ -95,19 +108,49 @@ function isAllowed(scenario: Scenario, plan: Plan): boolean {
   return acceptsPlan(scenario, plan) && findDisallowedFault(scenario, plan) === undefined
 }
 
+/** A failure that lacks one of its faults is not also called stale, which would fail a strict test. */
+function explainSkip(checked: CheckedFailure, reason: string | undefined): CheckedFailure {
+  if (reason === undefined) return checked
+  const { result, note } = checked
+  if (result.outcome === 'passes')
+    return { result, note: `a fault is skipped, because ${reason}`, skipped: reason }
+  return { result, note: note && `${note} A fault is skipped, because ${reason}.` }
+}
+
+/**
+ * Returns the function that replays either plan of a failure, without its late pins.
+ * @param onSkip Called if a plan passes only without them.
+ */
+function createReplayer(
+  scenario: Scenario,
+  failure: FailureRecord,
+  { executeTest, ...options }: CheckOptions,
+  onSkip: (reason: string) => void,
+): (record: FailureRecord) => Replay {
+  const replayRecord = (record: FailureRecord, isOriginal: boolean): Replay => {
+    const result = executeTest
+      ? replayTest(scenario, record, executeTest)
+      : replayProperty(scenario, record, isOriginal, options)
+    const skipped = result.run.verdict === 'violated' && skipLatePins(scenario, result.run, options)
+    if (!skipped || hasExplicitPins(scenario, failure)) return result
+    const repeated = replayRecord({ ...record, plan: skipped.plan }, isOriginal)
+    if (repeated.outcome === 'passes') onSkip(skipped.reason)
+    return result.outcome === 'reproduced' && isStillFailing(repeated) ? result : repeated
+  }
+  return (record) => replayRecord(record, record.plan === failure.original)
+}
+
 function replayAndSearch(
   scenario: Scenario,
   failure: FailureRecord,
   search: RegressionSearch | null,
-  { executeTest, ...options }: CheckOptions,
+  replayRecord: (record: FailureRecord) => Replay,
+  { executeTest }: CheckOptions,
 ): CheckedFailure {
   const replayed = replayWithOriginal(
     scenario,
     failure,
-    (record) =>
-      executeTest
-        ? replayTest(scenario, record, executeTest)
-        : replayProperty(scenario, record, record.plan === failure.original, options),
+    replayRecord,
     isStillFailing,
     ({ run }) => run.violations.length > 0,
   )
@@ -195,7 +238,7 @@ export function replaySaved(
   const fits = fitsScenario(scenario, failure)
   const declared = fits && isExpectedIn(scenario, failure.plan, property)
   try {
-    const { result, note, stale } = checkSavedFailure(scenario, failure, search, options)
+    const { result, note, stale, skipped } = checkSavedFailure(scenario, failure, search, options)
     const { outcome, run } = result
     const violation = run.violations.find((it) => it.property === property)
     const message =
@@ -208,6 +251,7 @@ export function replaySaved(
       ...(origin !== undefined && { origin }),
       ...(note !== null && { note }),
       ...(stale !== undefined && { stale }),
+      ...(skipped !== undefined && { skipped }),
       ...(failure.failsAssertion && outcome === 'passes' && { needsTest: true }),
       declared,
     }

@@ -4,6 +4,7 @@
 import { formatPath } from '../corpus/project.ts'
 import { checkSavedFailure } from '../corpus/replay-saved.ts'
 import { formatCommand } from '../corpus/shell-command.ts'
+import { describeSkippedFault } from '../corpus/skipped-fault.ts'
 import { describeStaleFailure } from '../corpus/stale-failure.ts'
 import { allowedFaults } from '../explore/batch.ts'
 import { RegressionSearch } from '../explore/regression/regression-search.ts'
@@ -33,6 +34,8 @@ export interface ReplayedPlan {
   readonly note: string | null
   /** If it passes without reaching the saved situation, a clause that says what is missing. */
   readonly stale?: string
+  /** If it passes without a fault that the scenario cannot have, a clause that says why not. */
+  readonly skipped?: string
 }
 
 /**
@@ -73,7 +76,7 @@ export function findFailingSavedFailure(
   const search = new RegressionSearch(scenario, {
     failureCount: saved.filter(({ isCertain }) => isCertain).length,
   })
-  const stale: Diagnostic[] = []
+  const diagnostics: Diagnostic[] = []
   for (const selected of saved) {
     const { path, failure, isCertain } = selected
     if (contradictsFixedParameters(scenario, failure.plan)) continue
@@ -90,7 +93,8 @@ export function findFailingSavedFailure(
         : `\nTo remove saved failures that do not fit their scenario any more:\n  ${formatCommand('corpus', 'prune')}`
       return { message: `The saved failure ${path} cannot be replayed: ${error.message}${advice}` }
     }
-    if (replayed?.stale) stale.push(describeStaleFailure(path, replayed.stale))
+    if (replayed?.stale) diagnostics.push(describeStaleFailure(path, replayed.stale))
+    if (replayed?.skipped) diagnostics.push(describeSkippedFault(path, replayed.skipped))
     if (replayed === null || replayed.finding === 'upheld' || !failsTest(replayed)) continue
     if (replayed.finding === 'undecided')
       return { message: formatUndecided(`The saved failure ${path}`) }
@@ -105,7 +109,7 @@ export function findFailingSavedFailure(
       saved: { path, isNew: false, ...getScenarioFileHint(failure, location) },
     }
   }
-  if (stale.length > 0) reportDiagnostics(scenario, stale)
+  if (diagnostics.length > 0) reportDiagnostics(scenario, diagnostics)
   const [broken] = unreadable
   if (broken === undefined) return null
   return {

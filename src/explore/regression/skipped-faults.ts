@@ -108,8 +108,13 @@ export function skipExcessOutages(
   const ofPlan = listExcessOutages(scenario, plan)
   const ofOriginal = original ? listExcessOutages(scenario, original) : ofPlan
   const [first] = [...ofPlan, ...ofOriginal]
-  // A seed keeps the budgets, so the user has written the original, or lowered a budget since.
-  if (first === undefined || (ofOriginal.length > 0 && !isGuided(plan))) return null
+  if (first === undefined) return null
+  // Only guided runs under `together` have exceeded a budget before shrinking. Otherwise the user has
+  // written the original, or has lowered a budget since.
+  const hasTogether = selectVariant(scenario, plan).faults.some(
+    (source) => 'generate' in source && source.name === 'together',
+  )
+  if (ofOriginal.length > 0 && !(hasTogether && isGuided(plan))) return null
   const remove = (from: Plan, excess: readonly TimedFault[]) => ({
     ...from,
     faults: from.faults.filter((timed) => !excess.includes(timed)),

@@ -5,6 +5,7 @@ import {
   type NamedFailure,
 } from '../../corpus/named-replay.ts'
 import { checkSavedFailure } from '../../corpus/replay-saved.ts'
+import { describeSkippedFault } from '../../corpus/skipped-fault.ts'
 import { describeStaleFailure } from '../../corpus/stale-failure.ts'
 import { RegressionSearch } from '../../explore/regression/regression-search.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
@@ -53,8 +54,11 @@ export function* replaySavedFailures(
     }
     const record = dropLostOperations({ path, failure }, context)
     if (record === null) continue
-    const { result, note, stale } = checkSavedFailure(scenario, record, search, { executeTest })
-    if (stale !== undefined && named.path !== undefined)
+    const { result, note, stale, skipped } = checkSavedFailure(scenario, record, search, {
+      executeTest,
+    })
+    if (skipped !== undefined) diagnostics.add(describeSkippedFault(named.path, skipped))
+    else if (stale !== undefined && named.path !== undefined)
       diagnostics.add(describeStaleFailure(path, stale))
     else if (isNamed && result.outcome === 'passes')
       diagnostics.add(describePassingReplay(named, executeTest(result.run.plan, true), stale))

@@ -6,6 +6,7 @@ import {
   type SavedOutcome,
 } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
+import { describeSkippedFault } from '../../corpus/skipped-fault.ts'
 import { describeStaleFailure } from '../../corpus/stale-failure.ts'
 import { type Failure, firstFailures } from '../../explore/batch.ts'
 import { addSchedule } from '../../explore/regression/record-schedule.ts'
@@ -49,15 +50,18 @@ export async function replaySavedFailures(
   return outcomes
 }
 
-/** Adds a diagnostic for each of the scenario's saved failures that is stale. */
+/** Adds a diagnostic for each of the scenario's saved failures that is stale or skips a fault. */
 export function addStaleFailures(
   outcome: ScenarioOutcome,
   replayed: readonly SavedOutcome[],
 ): ScenarioOutcome {
   const { file, batch } = outcome
-  const found = replayed.flatMap(({ scenario, path, stale }) =>
-    scenario === file.name && stale ? describeStaleFailure(path, stale) : [],
-  )
+  const found = replayed
+    .filter(({ scenario }) => scenario === file.name)
+    .flatMap(({ path, stale, skipped }) => {
+      if (skipped) return describeSkippedFault(path, skipped)
+      return stale ? describeStaleFailure(path, stale) : []
+    })
   if (found.length === 0) return outcome
   return { ...outcome, batch: { ...batch, diagnostics: [...(batch.diagnostics ?? []), ...found] } }
 }

@@ -19,6 +19,8 @@ export const diagnosticCodes = {
     'A run observed something that is usually a mistake, such as a read of a field that does not exist.',
   'stale-failure':
     'A saved failure passes, but the code no longer reaches the situation in which it failed.',
+  'skipped-fault':
+    'A saved failure passes without one of its faults, which comes after the faults have ended or exceeds the limit of its generator.',
   'stale-replay':
     'A token, a file given to `toUphold`, or a name such as `guided run 2` passes, but no longer leads to the situation in which it failed.',
   'passing-replay':
@@ -87,6 +89,7 @@ export const noteCodes: readonly DiagnosticCode[] = [
   'swallowed-error',
   'unchecked-row',
   'unloaded-module',
+  'skipped-fault',
   'stale-replay',
   'passing-replay',
   'orphaned-failure',

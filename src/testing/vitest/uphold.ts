@@ -6,6 +6,7 @@ import {
   describePassingReplay,
   type NamedFailure,
 } from '../../corpus/named-replay.ts'
+import { describeSkippedFault } from '../../corpus/skipped-fault.ts'
 import { listRunDiagnostics } from '../../explore/batch-diagnostics.ts'
 import { listSeeds } from '../../explore/campaign.ts'
 import { RegressionSearch } from '../../explore/regression/regression-search.ts'
@@ -222,12 +223,13 @@ function checkSaved(
   // `.not` is about the plan itself, and the runs of a search would hit the user's breakpoints.
   const search = state.isNot || isDebugging() ? null : new RegressionSearch(checked)
   const record = search ? restoreOriginal(scenario, failure) : failure
-  const { finding, run, note, stale } = replaySavedFailure(checked, record, search)
+  const { finding, run, note, stale, skipped } = replaySavedFailure(checked, record, search)
   if (finding === 'upheld') {
     const diagnostics = [...listRunDiagnostics(checked, run, checked !== scenario)]
     // This line stays in the suite after the fix, so a pass that leaves no doubt prints nothing.
     const hasOtherRegion = listHostDifferences(failure).some((setting) => setting !== 'node')
-    if (stale !== undefined || search === null || hasOtherRegion) {
+    if (skipped !== undefined) diagnostics.push(describeSkippedFault(saved.path, skipped))
+    else if (stale !== undefined || search === null || hasOtherRegion) {
       const recorded = simulate(restrictToFailure(checked, failure), {
         plan: run.plan,
         record: true,

@@ -3,9 +3,11 @@ import {
   chaos,
   clogs,
   cluster,
+  crash,
   crashes,
   defineNode,
   degradations,
+  diskFault,
   lateMessages,
   ms,
   partitions,
@@ -15,6 +17,7 @@ import {
   seconds,
   slow,
   slowdowns,
+  together,
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { AllowedFaults } from '../../../src/explore/guided/allowed-faults.ts'
@@ -175,5 +178,46 @@ describe('a slowdown', () => {
     expect(inject('slow', 'n2', 310)).not.toBeNull()
     simulation.runUntil(ms(700))
     expect(inject('slow', 'n1', 710)).toBeNull()
+  })
+})
+
+describe('with a generator for each group of nodes', () => {
+  const brief = crashes({ ...downtime, nodes: ['n1'] })
+  const long = crashes({ every: ms(200), downFor: [ms(200), ms(400)], nodes: ['n2'] })
+
+  it.each([
+    ['separate', [long, brief]],
+    ['together', [together([long, brief])]],
+  ])('a node keeps the durations of its own, %s', (_form, faults) => {
+    const { inject } = createScheduler(faults)
+    expect([inject('crash', 'n1', 10).lasts, inject('crash', 'n2', 500).lasts]).toEqual([
+      ms(100),
+      ms(200),
+    ])
+    const limit = new AllowedFaults(createScenario(faults)).findOutageLimit(
+      crash('n1', { lasts: ms(50) }),
+    )
+    expect(limit.durationMax).toBe(ms(100))
+  })
+
+  it("a drawn fault uses only its own generator's budget", () => {
+    const fullDisk = (nodes, generate) => ({
+      ...chaos({ ...timing, nodes, include: ['full'] }),
+      generate,
+    })
+    const { inject } = createScheduler([
+      fullDisk(['n1'], brief.generate),
+      fullDisk(['n2'], () => [at(0, diskFault('n2', 'full'))]),
+    ])
+    expect(inject('crash', 'n1', 10)).not.toBeNull()
+  })
+
+  it('the crash of a shared node counts against one group for as long as it lasts', () => {
+    const groups = ['n1', 'n3'].map((node) => crashes({ ...downtime, nodes: [node, 'n2'] }))
+    const { inject, simulation } = createScheduler([together(groups, { atMost: 3 })])
+    expect([inject('crash', 'n1', 10), inject('crash', 'n2', 90)]).not.toContain(null)
+    simulation.runUntil(ms(150))
+    expect(inject('crash', 'n3', 150)).toBeNull()
+    expect(inject('crash', 'n1', 150)).not.toBeNull()
   })
 })

@@ -133,3 +133,23 @@ describe('a shrunk plan', () => {
     expect(plan.timers).toMatchObject([{ after: ms(100) }])
   })
 })
+
+describe('with generators for overlapping groups, a crash', () => {
+  const faults = ['abc', 'cde'].map((group) =>
+    crashes({ every: ms(60), downFor: [ms(2), ms(5)], nodes: [...group] }),
+  )
+  const nodes = Object.fromEntries([...'abcde'].map((id) => [id, peer()]))
+  const limits = new ScenarioLimits(scenario({ ...pair, nodes, faults }))
+  const crashAt = (time: number, node: string) => at(ms(time), crash(node, { lasts: ms(5) }))
+  const others = [crashAt(0, 'b'), crashAt(10, 'c'), crashAt(20, 'd')]
+  const mayMove = (from: number, to: number) =>
+    limits.allowsFault([crashAt(from, 'a'), ...others], 0, crashAt(to, 'a'))
+
+  it('moves only to where it strains no budget', () => {
+    expect([0, 10, 20].map((time) => mayMove(30, time))).toEqual([false, false, true])
+  })
+
+  it('does not trade an overlap that a seed can have for one that it cannot', () => {
+    expect([0, 11].map((time) => mayMove(10, time))).toEqual([false, true])
+  })
+})
