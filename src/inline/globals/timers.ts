@@ -5,9 +5,11 @@ import timers from 'node:timers'
 import timerPromises from 'node:timers/promises'
 import { IterationClock } from '../../programs/loop/iteration-clock.ts'
 import { TimerClock } from '../../programs/loop/timer-clock.ts'
-import { createAbortError, createInvalidArgTypeError } from '../../programs/system-error.ts'
+import { createInvalidArgTypeError } from '../../programs/system-error.ts'
 import {
+  createTimeoutSignal,
   createTimerExecutor,
+  IntervalTicks,
   loopIterationTime,
   toTimerDelay,
   type WaitOptions,
@@ -57,6 +59,8 @@ function chooseDelay(node: Incarnation, kind: TimerKind, requested: Micros): Mic
  * a timer does not print them.
  */
 class VirtualTimer {
+  /** The durations of the timers that the running interval's callback has set. */
+  static #durationsOfTick: (Micros | undefined)[] | null = null
   readonly #node: Incarnation
   readonly #kind: TimerKind
   readonly #delay: Micros
@@ -76,13 +80,17 @@ class VirtualTimer {
     args: unknown[],
   ) {
     if (typeof callback !== 'function')
-      throw createInvalidArgTypeError('callback', 'of type function', callback)
+      throw createInvalidArgTypeError('callback', 'function', callback)
     this.#node = node
     this.#kind = kind
     this.#delay = toTimerDelay(delay)
     if (kind !== 'setImmediate') noteTimerOrigin()
     this.#callback = () => Reflect.apply(callback, this, args)
     this.refresh()
+  }
+
+  static isImmediate(value: unknown): boolean {
+    return value instanceof VirtualTimer && value.#kind === 'setImmediate'
   }
 
   get _destroyed(): boolean {
@@ -96,12 +104,30 @@ class VirtualTimer {
     const fire = () => {
       this.#cancel = null
       this.#updateRefCount()
-      if (this.#kind === 'setInterval') this.refresh()
-      this.#callback()
+      if (this.#kind === 'setInterval') this.#tick()
+      else this.#callback()
     }
     const duration = this.#kind === 'setImmediate' ? undefined : this.#delay
     this.#cancel = this.#node.setTimer(this.#kind, delay, fire, duration)
+    VirtualTimer.#durationsOfTick?.push(duration)
     return this.#updateRefCount()
+  }
+
+  /**
+   * Node.js sets an interval again after its callback, so a timer of the same duration that the
+   * callback sets fires first. Without such a timer, the interval is set before the callback, because
+   * saved failures identify a node's timers by the order in which they were set.
+   */
+  #tick(): void {
+    this.refresh()
+    const durations: (Micros | undefined)[] = []
+    VirtualTimer.#durationsOfTick = durations
+    try {
+      this.#callback()
+    } finally {
+      VirtualTimer.#durationsOfTick = null
+      if (durations.includes(this.#delay)) this.refresh()
+    }
   }
 
   close(): this {
@@ -151,6 +177,10 @@ const clear: VirtualFunction = (node, [timer]: unknown[], callOriginal) => {
   else callOriginal()
 }
 
+const clearUnlessImmediate: VirtualFunction = (node, args, callOriginal, self) => {
+  if (!VirtualTimer.isImmediate(args[0])) clear(node, args, callOriginal, self)
+}
+
 const callbackTimers: Readonly<Record<string, VirtualFunction>> = {
   setTimeout: (node, [callback, delay, ...args]: unknown[]) =>
     new VirtualTimer(node, 'setTimeout', callback, delay, args),
@@ -158,8 +188,8 @@ const callbackTimers: Readonly<Record<string, VirtualFunction>> = {
     new VirtualTimer(node, 'setInterval', callback, delay, args),
   setImmediate: (node, [callback, ...args]: unknown[]) =>
     new VirtualTimer(node, 'setImmediate', callback, 0, args),
-  clearTimeout: clear,
-  clearInterval: clear,
+  clearTimeout: clearUnlessImmediate,
+  clearInterval: clearUnlessImmediate,
   clearImmediate: clear,
 }
 
@@ -171,42 +201,29 @@ function wait(
   options?: WaitOptions,
 ): Promise<unknown> {
   const start = (done: () => void) => new VirtualTimer(node, kind, done, delay, [])
-  return new Promise(createTimerExecutor(start, value, options))
+  return new Promise(createTimerExecutor(start, delay, value, options))
 }
 
 /** Ticks that come due while the consumer is busy are yielded at once, as in Node.js. */
 async function* iterateInterval(
   node: Incarnation,
-  [delay, value, { signal } = {}]: [unknown, unknown, WaitOptions?],
+  [delay, value, options]: [unknown, unknown, WaitOptions?],
 ): AsyncGenerator<unknown> {
-  let dueCount = 0
-  let notify = () => {}
-  const onAbort = () => notify()
-  const onTick = () => {
-    dueCount++
-    notify()
-  }
-  const timer = new VirtualTimer(node, 'setInterval', onTick, delay, [])
-  signal?.addEventListener('abort', onAbort)
+  const start = (tick: () => void) => new VirtualTimer(node, 'setInterval', tick, delay, [])
+  const ticks = new IntervalTicks(start, delay, options)
   try {
-    while (!signal?.aborted) {
-      if (dueCount === 0) await new Promise<void>((resolve) => (notify = resolve))
-      for (; dueCount > 0; dueCount--) yield value
+    for (;;) {
+      ticks.throwIfAborted()
+      if (ticks.dueCount === 0) await new Promise<void>(ticks.wait)
+      for (; ticks.dueCount > 0; ticks.dueCount--) yield value
     }
-    throw createAbortError(signal)
   } finally {
-    timer.close()
-    signal?.removeEventListener('abort', onAbort)
+    ticks.close()
   }
 }
 
-function createTimeoutSignal(node: Incarnation, [delay]: unknown[]): AbortSignal {
-  const controller = new AbortController()
-  const abort = () =>
-    controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'))
-  new VirtualTimer(node, 'setTimeout', abort, delay, []).unref()
-  return controller.signal
-}
+const timeout: VirtualFunction = (node, [delay]: unknown[]) =>
+  createTimeoutSignal(delay, (abort) => new VirtualTimer(node, 'setTimeout', abort, delay, []))
 
 const { queueMicrotask: realQueueMicrotask } = globalThis
 const { nextTick: realNextTick } = process
@@ -235,7 +252,7 @@ export function wrapTimers(): void {
   })
   wrapFunctions(timers, '', callbackTimers)
   wrapFunctions(process, 'process.', { nextTick: catchErrors(realNextTick) })
-  wrapFunctions(AbortSignal, 'AbortSignal.', { timeout: createTimeoutSignal })
+  wrapFunctions(AbortSignal, 'AbortSignal.', { timeout })
   wrapFunctions(timerPromises, '', {
     setTimeout: (node, [delay, value, options]: [unknown, unknown, WaitOptions?]) =>
       wait(node, 'setTimeout', delay, value, options),

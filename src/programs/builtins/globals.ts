@@ -19,7 +19,8 @@ import { intl, withUtcDates } from '../realm/locale.ts'
 import { evaluateGlobally, runtime } from '../realm/lowered-operations.ts'
 import { portableMath } from '../realm/math.ts'
 import { share } from '../realm/patches.ts'
-import { createStrictGlobal } from '../realm/strict-global.ts'
+import { createStrictGlobal, GLOBALS_OF_NODE_24 } from '../realm/strict-global.ts'
+import { createTimeoutSignal } from '../timer-rules.ts'
 import { Blob, File } from '../web/blob.ts'
 import { MessageEvent } from '../web/events.ts'
 import { FormData } from '../web/form-data.ts'
@@ -47,17 +48,7 @@ const math = withOverrides(Math, {
     (Number.MAX_SAFE_INTEGER + 1),
 })
 
-function createTimeoutSignal(delay: number): AbortSignal {
-  const controller = new AbortController()
-  new Timeout(
-    () =>
-      controller.abort(
-        new DOMException('The operation was aborted due to timeout', 'TimeoutError'),
-      ),
-    delay,
-  ).unref()
-  return controller.signal
-}
+const timeout = (delay: unknown) => createTimeoutSignal(delay, (abort) => new Timeout(abort, delay))
 
 /** `Atomics.wait`. There is only one thread, so it is a blocking sleep. */
 function wait(array: Int32Array, index: number, value: number, delay = Infinity): string {
@@ -149,7 +140,7 @@ const sharedGlobals = {
   WeakRef: StrongRef,
   FinalizationRegistry: NoopFinalizationRegistry,
   AbortSignal: new Proxy(AbortSignal, {
-    get: (target, name) => (name === 'timeout' ? createTimeoutSignal : Reflect.get(target, name)),
+    get: (target, name) => (name === 'timeout' ? timeout : Reflect.get(target, name)),
   }),
   Intl: intl,
   structuredClone: withUtcDates(structuredClone),
@@ -235,7 +226,7 @@ share([
 
 const globalsOfNode24 = share(
   fromKeys(
-    ['URLPattern', 'DisposableStack', 'Float16Array'].filter((name) => name in globalThis),
+    GLOBALS_OF_NODE_24.filter((name) => name in globalThis),
     getNativeGlobal,
   ),
 )

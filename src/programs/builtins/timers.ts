@@ -9,7 +9,12 @@ import { IterationClock } from '../loop/iteration-clock.ts'
 import { jobs } from '../loop/jobs.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
 import type { Task } from '../loop/task-queue.ts'
-import { createTimerExecutor, toTimerDelay, type WaitOptions } from '../timer-rules.ts'
+import {
+  createTimerExecutor,
+  IntervalTicks,
+  toTimerDelay,
+  type WaitOptions,
+} from '../timer-rules.ts'
 import { requireFunction } from './callbacks.ts'
 
 abstract class TimerHandle extends withHandleRef(class {}) {
@@ -133,17 +138,25 @@ export const getImmediates = perProcess((owner: EmulatedProcess) => ({
 }))
 
 const sleep = (delay: number, value?: unknown, options?: WaitOptions): Promise<unknown> =>
-  new TypedEmulatedPromise(createTimerExecutor((done) => new Timeout(done, delay), value, options))
+  new TypedEmulatedPromise(
+    createTimerExecutor((done) => new Timeout(done, delay), delay, value, options),
+  )
 const nextImmediate = (value?: unknown, options?: WaitOptions): Promise<unknown> =>
-  new TypedEmulatedPromise(createTimerExecutor((done) => new Immediate(done, []), value, options))
+  new TypedEmulatedPromise(
+    createTimerExecutor((done) => new Immediate(done, []), 0, value, options),
+  )
 
 function* intervalTicks(delay = 1, value?: unknown, options?: WaitOptions): Coroutine {
-  // A plain `yield` awaits; `Yielded` emits a value.
-  for (let due = currentProcess().steadyNow; ; ) {
-    due += Math.max(1, delay) * 1_000
-    yield new Yielded(
-      yield sleep(Math.ceil((due - currentProcess().steadyNow) / 1_000), value, options),
-    )
+  const ticks = new IntervalTicks((tick) => new Timeout(tick, delay, [], true), delay, options)
+  try {
+    for (;;) {
+      ticks.throwIfAborted()
+      // A plain `yield` awaits; `Yielded` emits a value.
+      if (ticks.dueCount === 0) yield new TypedEmulatedPromise<void>(ticks.wait)
+      for (; ticks.dueCount > 0; ticks.dueCount--) yield new Yielded(value)
+    }
+  } finally {
+    ticks.close()
   }
 }
 

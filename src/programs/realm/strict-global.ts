@@ -7,6 +7,16 @@ import { currentProcess, isInProcess } from '../emulated-process.ts'
 const OPTIONAL_GLOBALS =
   /^(Performance(Entry|Mark|Measure|ObserverEntryList|ResourceTiming)?|(Subtle)?Crypto|(Close|Error)Event|EventSource|[Nn]avigator|URLPattern|(Async)?DisposableStack|Float16Array|Temporal|(local|session)?Storage|QuotaExceededError)$/
 
+/** The globals that a program has from `nodeVersion` 24 on. */
+export const GLOBALS_OF_NODE_24 = ['URLPattern', 'DisposableStack', 'Float16Array']
+
+function getAdvice(name: string): string {
+  if (name === 'Temporal') return 'load a polyfill, which reads the simulated clock through Date'
+  return name === 'navigator' || GLOBALS_OF_NODE_24.includes(name)
+    ? 'try the option nodeVersion, or load a polyfill'
+    : 'load a polyfill'
+}
+
 /** Returns a proxy of a global object that throws for missing properties, as a variable does. */
 export function createStrictGlobal(global: object): object {
   return new Proxy(global, {
@@ -17,7 +27,7 @@ export function createStrictGlobal(global: object): object {
       return currentProcess().gaps.throwCatchable(
         error,
         `the global ${String(name)}`,
-        'try the option nodeVersion, or load a polyfill',
+        getAdvice(String(name)),
       )
     },
     set: (_, name, value) => Reflect.set(global, name, value),
