@@ -9,6 +9,7 @@ import { groupBy } from '../simulator/data/collections.ts'
 import { equal } from '../simulator/data/equal.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { hashText } from '../simulator/kernel/text-hash.ts'
+import { removeUrlPasswords } from '../simulator/kernel/url-passwords.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import { writeFileAtomically } from './atomic-write.ts'
 import { formatFailureJson } from './failure-json.ts'
@@ -105,12 +106,14 @@ function tryReadFailure(path: string): FailureRecord | null {
 /** The trace hash covers neither what a handler throws nor the names of routes and queries. */
 function isSameFailure(a: FailureRecord, b: FailureRecord): boolean {
   const agree = <Part>(one?: Part, other?: Part) => !one || !other || equal(one, other)
+  // Up to 0.7.0, messages were saved with their passwords.
+  const readMessage = ({ message }: FailureRecord) => message && removeUrlPasswords(message)
   return (
     a.scenario === b.scenario &&
     equal(a.sameTitle, b.sameTitle) &&
     a.property === b.property &&
     a.hash === b.hash &&
-    (a.property !== noCrash.name || agree(a.message, b.message)) &&
+    (a.property !== noCrash.name || agree(readMessage(a), readMessage(b))) &&
     agree(a.schedule?.milestones, b.schedule?.milestones)
   )
 }

@@ -6,7 +6,7 @@
 import type { Property } from '../simulator/checkers/property.ts'
 import { clone } from '../simulator/data/clone.ts'
 import { equal } from '../simulator/data/equal.ts'
-import { measureJson } from '../simulator/data/serialize.ts'
+import { measureJson } from '../simulator/data/json-size.ts'
 import type { Diagnostic } from '../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { formatTime, type Micros } from '../simulator/kernel/time.ts'

@@ -97,8 +97,8 @@ function listFields(root: unknown): Field[] {
       Array.isArray(value) ||
       value instanceof Map ||
       value instanceof Set ||
-      value instanceof Uint8Array
-    for (const entry of isCollection ? value.entries() : Object.entries(value)) {
+      (ArrayBuffer.isView(value) && 'entries' in value)
+    for (const entry of isCollection ? (value as unknown[]).entries() : Object.entries(value)) {
       if (entries.length === fieldsMax) break
       entries.push(entry)
     }

@@ -1,4 +1,5 @@
 import { equal } from '../../simulator/data/equal.ts'
+import { removeUrlPasswords } from '../../simulator/kernel/url-passwords.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -17,9 +18,9 @@ export interface FailureSource extends Pick<FailureRecord, 'host'> {
   readonly scenario: string
 }
 
-/** Saved failures are committed, and a program's output may hold secrets. */
+/** Saved failures are committed, and a program's output or a URL may hold secrets. */
 function getSavedMessage({ message, quotedOutput = '' }: Violation): string {
-  return message.replace(quotedOutput, '')
+  return removeUrlPasswords(message.replace(quotedOutput, ''))
 }
 
 /**

@@ -3,12 +3,20 @@
 
 import { types } from 'node:util'
 import { clone } from '../../simulator/data/clone.ts'
-import { classify, className, type Fields, isObject, setField } from '../../simulator/data/kind.ts'
+import { RepeatFinder, type Walk } from '../../simulator/data/graph.ts'
+import {
+  classify,
+  className,
+  type Fields,
+  isObject,
+  listChildren,
+  setField,
+} from '../../simulator/data/kind.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
 import { contentsKey, type MethodCall, thrownType } from '../../simulator/node/envelope.ts'
 import { abbreviateWithRawKeys } from '../../simulator/trace/abbreviate.ts'
 import { maskIds, nameSql, normalizeSql } from '../../simulator/trace/calls/names.ts'
-import { hasBehaviour, isReference } from './values.ts'
+import { hasBehaviour, isReference, readField } from './values.ts'
 
 /** How a caller has reached an object or a method, starting at the fake. */
 export interface MemberPath {
@@ -80,21 +88,51 @@ export function isCommand(value: unknown): value is { readonly input?: unknown }
   return isObject(value) && className(value).endsWith('Command')
 }
 
+/** Like `describeValue`, it runs no getter and does not look inside placeholders. */
+const describingWalk: Walk = {
+  depthMax,
+  listParts(object) {
+    if (isCommand(object)) return [object.input]
+    if (hasPlaceholder(object)) return []
+    return ['record', 'instance'].includes(classify(object))
+      ? Object.keys(object).map((name) => readField(object, name))
+      : listChildren(object)
+  },
+}
+
+function hasPlaceholder(value: object): boolean {
+  const kind = classify(value)
+  return kind === 'opaque' || (kind !== 'record' && kind !== 'array' && hasBehaviour(value))
+}
+
 /** Returns plain data, with placeholders such as `<Cursor>`. */
-function describeValue(value: unknown, ancestors: readonly object[] = []): unknown {
+function describeValue(value: unknown): unknown {
+  const repeats = new RepeatFinder(value, describingWalk)
+  const description = describePart(value, [], repeats)
+  if (!repeats.isDense) return description
+  // The description has thousands of repeats from before that was known.
+  repeats.restart()
+  return describePart(value, [], repeats)
+}
+
+function describePart(
+  value: unknown,
+  ancestors: readonly object[],
+  repeats: RepeatFinder,
+): unknown {
   if (typeof value === 'function' || typeof value === 'symbol') return `<${typeof value}>`
   if (!isReference(value)) return value
-  if (ancestors.includes(value) || ancestors.length > depthMax) return '…'
+  if (ancestors.includes(value) || ancestors.length > depthMax || repeats.isRepeat(value))
+    return '…'
   const path = [...ancestors, value]
-  const describe = (child: unknown) => describeValue(child, path)
+  const describe = (child: unknown) => describePart(child, path, repeats)
   if (types.isNativeError(value))
     return `${value.name === 'Error' ? className(value) : value.name}: ${value.message}`
   if (types.isRegExp(value) || value instanceof URL) return String(value)
   if (isCommand(value)) return { [className(value)]: describe(value.input ?? { ...value }) }
   const kind = classify(value)
   if (kind === 'array') return Array.from(value as unknown[], describe)
-  if (kind === 'opaque' || (kind !== 'record' && hasBehaviour(value)))
-    return `<${className(value)}>`
+  if (hasPlaceholder(value)) return `<${className(value)}>`
   if (kind === 'binary' || kind === 'date') return clone(value)
   if (types.isSet(value)) return new Set([...value].map(describe))
   if (types.isMap(value))

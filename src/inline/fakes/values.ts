@@ -113,6 +113,9 @@ export function canCopy(value: object): boolean {
   return kind !== 'instance' || !Object.isFrozen(value)
 }
 
+/** Deeper objects are filled in afterwards, so that a long chain cannot overflow the stack. */
+const recursionDepthMax = 500
+
 /**
  * Copies a value with its classes, cycles and all own properties. Unlike `clone`, it keeps symbol
  * keys, which query languages use as operators.
@@ -124,7 +127,8 @@ export function copyValue<Value>(
   replace: (value: object) => object | undefined,
   copies = new Map<object, object>(),
 ): Value {
-  function visit(value: unknown): unknown {
+  const deferred: (readonly [value: object, copy: object])[] = []
+  function visit(value: unknown, depth: number): unknown {
     if (!isReference(value)) return value
     const existing = copies.get(value) ?? replace(value)
     if (existing !== undefined) return existing
@@ -134,18 +138,26 @@ export function copyValue<Value>(
     const copy = isLeaf ? clone(value) : createEmpty(value, kind)
     copies.set(value, copy)
     if (isLeaf) return copy
-    if (kind === 'set' && types.isSet(value))
-      for (const item of value) Set.prototype.add.call(copy, visit(item))
-    if (kind === 'map' && types.isMap(value))
-      for (const [key, item] of value) Map.prototype.set.call(copy, visit(key), visit(item))
-    for (const key of Reflect.ownKeys(value)) {
-      const field = Object.getOwnPropertyDescriptor(value, key)!
-      if ('value' in field) field.value = visit(field.value)
-      defineField(copy, key, field)
-    }
+    if (depth < recursionDepthMax) fill(value, copy, depth + 1)
+    else deferred.push([value, copy])
     return copy
   }
-  return visit(root) as Value
+  function fill(value: object, copy: object, depth: number): void {
+    const kind = classify(value)
+    if (kind === 'set' && types.isSet(value))
+      for (const item of value) Set.prototype.add.call(copy, visit(item, depth))
+    if (kind === 'map' && types.isMap(value))
+      for (const [key, item] of value)
+        Map.prototype.set.call(copy, visit(key, depth), visit(item, depth))
+    for (const key of Reflect.ownKeys(value)) {
+      const field = Object.getOwnPropertyDescriptor(value, key)!
+      if ('value' in field) field.value = visit(field.value, depth)
+      defineField(copy, key, field)
+    }
+  }
+  const result = visit(root, 0)
+  for (const [value, copy] of deferred) fill(value, copy, 0)
+  return result as Value
 }
 
 /** Has the effect of `Object.defineProperty`, which is several times slower than an assignment. */

@@ -4,7 +4,8 @@
 
 import { Stream } from 'node:stream'
 import { types } from 'node:util'
-import { describeBytes } from '../../explore/explain/timeline/byte-text.ts'
+import { describeBytes, summarizeBinary } from '../../explore/explain/timeline/byte-text.ts'
+import { printingWalk, RepeatFinder } from '../../simulator/data/graph.ts'
 import { className, isObject } from '../../simulator/data/kind.ts'
 import { isEmitterField } from '../fakes/entries.ts'
 import { hasBehaviour, isClassInstance, readField } from '../fakes/values.ts'
@@ -57,14 +58,19 @@ export class ObjectSnapshot {
   /** Returns a part of the value as plain data, without references to the objects that contain it. */
   copyPart(part: unknown, owners: readonly unknown[]): unknown {
     let count = 0
+    const listParts = (object: object) =>
+      owners.includes(object) ? [] : [...(this.contents.get(object)?.values() ?? [])]
+    const repeats = new RepeatFinder(part, { ...printingWalk, depthMax, listParts })
     const visit = (value: unknown, ancestors: readonly unknown[]): unknown => {
       if (!hasContents(value)) return value
       if (ancestors.includes(value)) return undefined
       if (isClient(value)) return `<${className(value)}>`
       const contents = this.contents.get(value)
       if (contents === undefined || ancestors.length > depthMax || ++count > objectsMax) return '…'
+      if (repeats.isRepeat(value)) return '…'
       const path = [...ancestors, value]
-      if (isList(contents)) return contents.map((item) => visit(item, path))
+      if (isList(contents))
+        return contents.map((item) => (path.includes(item) ? '…' : visit(item, path)))
       const fields = [...contents].map(([key, child]) => [key, visit(child, path)])
       return Object.fromEntries(fields.filter(([, child]) => child !== undefined))
     }
@@ -121,7 +127,7 @@ function replaceOpaque(value: unknown, isRoot = false): unknown {
   if ('unref' in value) return '<handle>'
   if (types.isDate(value)) return new Date(value)
   if (types.isUint8Array(value)) return describeBytes(value)
-  if (ArrayBuffer.isView(value)) return `<${value.byteLength} bytes>`
+  if (ArrayBuffer.isView(value) || types.isArrayBuffer(value)) return summarizeBinary(value)
   const queueLength = measureRingBuffer(value)
   return queueLength === null ? value : `<${queueLength} queued>`
 }

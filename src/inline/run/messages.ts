@@ -1,7 +1,7 @@
 // Converts between the values that the nodes of a `simulated()` test exchange and the engine's
 // messages, which are objects with a `type`.
 
-import { clone } from '../../simulator/data/clone.ts'
+import { cloneNamed } from '../../simulator/data/clone.ts'
 import { describeUnreadable, findUnsupported } from '../../simulator/data/validate.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
@@ -17,7 +17,7 @@ export function copyData<Value>(value: Value, where: string): Value {
   const found = findUnsupported(value, (part, kind) =>
     typeof part === 'function' ? 'a function' : describeUnreadable(part, kind),
   )
-  if (found === null) return clone(value)
+  if (found === null) return cloneNamed(value, where)
   throw new UsageError(
     `Expected ${where} to be data that can be copied, got ${found.description}${found.path === '' ? '' : ` at ${found.path}`}.`,
   )

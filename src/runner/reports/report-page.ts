@@ -71,7 +71,9 @@ ${views.map(({ script }) => `<script>${escapeScript(script)}</script>\n`).join('
 }
 
 function compress(recording: Recording): string {
-  return gzipSync(serialize(recording)).toString('base64')
+  const toBase64 = ({ buffer, byteOffset, byteLength }: DataView) =>
+    Buffer.from(buffer, byteOffset, byteLength).toString('base64')
+  return gzipSync(serialize(recording, { toBase64 })).toString('base64')
 }
 
 /** Escapes `<` so that JSON can be embedded in a script element. */

@@ -1,4 +1,5 @@
 import { createDate } from './dates.ts'
+import { explainOverflow } from './depth.ts'
 import { isImmutable } from './freeze.ts'
 import {
   type Binary,
@@ -20,16 +21,22 @@ import { isBuffer } from './validate.ts'
 export function clone<Value>(value: Value): Value {
   if (!isObject(value)) return value
   if (isFlatRecord(value)) return { ...value }
-  return new Copier(new Map(), false).copy(value) as Value
+  return new Copier(new Map(), false).copyRoot(value) as Value
+}
+
+/** Like {@link clone}, with a name for the value in the error that says it is too deep. */
+export function cloneNamed<Value>(value: Value, where: string): Value {
+  if (!isObject(value) || isFlatRecord(value)) return clone(value)
+  return new Copier(new Map(), false).copyRoot(value, undefined, where) as Value
 }
 
 /** Like {@link clone}, but slower: also keeps seals, every own property, and shared buffers. */
 export const cloneExactly: typeof clone = (value) =>
-  new ExactCopier(new Map(), false).copy(value as object) as never
+  new ExactCopier(new Map(), false).copyRoot(value as object) as never
 
 /** Like {@link clone}, but an object that occurs twice is copied twice, unless it contains itself. */
 export function cloneAsTree<Value extends object>(value: Value): Value {
-  return new TreeCopier(new Map(), false).copy(value) as Value
+  return new TreeCopier(new Map(), false).copyRoot(value) as Value
 }
 
 /**
@@ -48,7 +55,7 @@ export function cloneGraph<Root extends object>(
   previous?: Root,
 ): GraphCopy<Root> {
   const copies = new Map(replacements)
-  const copy = new Copier(copies, true).copy(root, previous) as Root
+  const copy = new Copier(copies, true).copyRoot(root, previous) as Root
   return { copy, objects: copies.size - replacements.size }
 }
 
@@ -67,6 +74,14 @@ class Copier {
   constructor(copies: Map<object, unknown>, sharesImmutableObjects: boolean) {
     this.copies = copies
     this.sharesImmutableObjects = sharesImmutableObjects
+  }
+
+  copyRoot(value: object, previous?: unknown, where?: string): unknown {
+    try {
+      return this.copy(value, previous)
+    } catch (error) {
+      throw explainOverflow(error, value, where)
+    }
   }
 
   copy(value: object, previous?: unknown): unknown {

@@ -1,3 +1,4 @@
+import { explainOverflow } from './depth.ts'
 import {
   type Binary,
   binaryElements,
@@ -6,7 +7,9 @@ import {
   type Fields,
   isObject,
   listChildren,
+  longBinaryMin,
   readOpaqueContents,
+  viewBinary,
 } from './kind.ts'
 
 /**
@@ -23,23 +26,38 @@ import {
  */
 export function equal(a: unknown, b: unknown): boolean {
   if (a === b) return true
-  return isObject(a) && isObject(b) ? new Comparison().compareObjects(a, b, 0) : Object.is(a, b)
+  return isObject(a) && isObject(b) ? new Comparison().compareRoots(a, b) : Object.is(a, b)
 }
 
 /** Cycle detection starts beyond this depth, so shallow values need no lookups. */
 const cycleCheckDepth = 64
+/** It also starts after this many deep objects, which may be a few that many paths reach. */
+const cycleCheckCount = 10_000
+/** Objects up to this depth do not count, because long logs and tables have many. */
+const tableDepthMax = 8
 
 type Collection = Map<unknown, unknown> | Set<unknown>
 type Entry = readonly [key: unknown, value: unknown]
 
 class Comparison {
   /** Pairs assumed equal when revisited; `null` until a cycle is suspected. */
-  private assumedEqual: Map<object, readonly object[]> | null = null
+  private assumedEqual: Map<object, Set<object>> | null = null
+  /** The same pairs in order, for rolling back. */
+  private assumptions: (readonly [object, object])[] | null = null
+  private objectCount = 0
+
+  compareRoots(a: object, b: object): boolean {
+    try {
+      return this.compareObjects(a, b, 0)
+    } catch (error) {
+      throw explainOverflow(error, a)
+    }
+  }
 
   compareObjects(a: object, b: object, depth: number): boolean {
     const kind = classify(a)
     if (kind !== classify(b)) return false
-    if ((depth > cycleCheckDepth || this.assumedEqual !== null) && this.assume(a, b)) return true
+    if (this.suspectsRepeats(depth) && this.assume(a, b)) return true
     switch (kind) {
       case 'record':
         return this.compareFields(a as Fields, b as Fields, depth + 1)
@@ -49,10 +67,7 @@ class Comparison {
       case 'set':
         return this.compareCollections(a as Collection, b as Collection, depth + 1)
       case 'binary':
-        return (
-          builtInName(a) === builtInName(b) &&
-          this.compareElements(binaryElements(a as Binary), binaryElements(b as Binary), depth)
-        )
+        return this.compareBinaries(a as Binary, b as Binary)
       case 'date':
         return Object.is(Number(a), Number(b))
       case 'instance':
@@ -71,13 +86,28 @@ class Comparison {
     return isObject(a) && isObject(b) ? this.compareObjects(a, b, depth) : Object.is(a, b)
   }
 
+  private suspectsRepeats(depth: number): boolean {
+    return (
+      depth > cycleCheckDepth ||
+      (depth > tableDepthMax && ++this.objectCount > cycleCheckCount) ||
+      this.assumedEqual !== null
+    )
+  }
+
   /** Records a pair; true if it was recorded before. */
   private assume(a: object, b: object): boolean {
     this.assumedEqual ??= new Map()
-    const partners = this.assumedEqual.get(a) ?? []
-    if (partners.includes(b)) return true
-    this.assumedEqual.set(a, [...partners, b])
+    this.assumptions ??= []
+    const partners = this.assumedEqual.get(a) ?? new Set()
+    if (partners.has(b)) return true
+    this.assumedEqual.set(a, partners.add(b))
+    this.assumptions.push([a, b])
     return false
+  }
+
+  private compareBinaries(a: Binary, b: Binary): boolean {
+    if (builtInName(a) !== builtInName(b) || a.byteLength !== b.byteLength) return false
+    return haveSameBytes(a, b) || this.compareElements(binaryElements(a), binaryElements(b), 0)
   }
 
   protected compareElements(a: ArrayLike<unknown>, b: ArrayLike<unknown>, depth: number): boolean {
@@ -123,7 +153,7 @@ class Comparison {
     [otherKey, otherValue]: Entry,
     depth: number,
   ): boolean {
-    const before = this.assumedEqual && new Map(this.assumedEqual)
+    const count = this.assumptions?.length ?? 0
     // A set's entry holds its member twice.
     const isMember = key === value && otherKey === otherValue
     if (
@@ -131,9 +161,20 @@ class Comparison {
       (isMember || this.compareValues(value, otherValue, depth))
     )
       return true
-    this.assumedEqual = before ?? (this.assumedEqual && new Map())
+    for (const [a, b] of this.assumptions?.splice(count) ?? []) this.assumedEqual!.get(a)!.delete(b)
     return false
   }
+}
+
+/** A fast path for binaries of one size. Equal floats may have different bytes. */
+function haveSameBytes(a: Binary, b: Binary): boolean {
+  const { byteLength } = a
+  if (byteLength < longBinaryMin) return false
+  const [left, right] = [viewBinary(a), viewBinary(b)]
+  const lastWord = byteLength - 4
+  for (let offset = 0; offset < lastWord; offset += 4)
+    if (left.getInt32(offset) !== right.getInt32(offset)) return false
+  return left.getInt32(lastWord) === right.getInt32(lastWord)
 }
 
 function isSameClass(a: object, b: object): boolean {
@@ -146,7 +187,7 @@ function isSameClass(a: object, b: object): boolean {
  */
 export function identical(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true
-  return isObject(a) && isObject(b) && new StrictComparison().compareObjects(a, b, 0)
+  return isObject(a) && isObject(b) && new StrictComparison().compareRoots(a, b)
 }
 
 class StrictComparison extends Comparison {

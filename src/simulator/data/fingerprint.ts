@@ -28,17 +28,17 @@ export function fingerprint(value: unknown, describeLocation?: () => string): st
     describeLocation ? equalityStyle : identityFallbackStyle,
     value,
     describeLocation ?? String,
-  ).write(value)
+  ).writeRoot()
 }
 
 /** A {@link fingerprint} that keeps the order of keys, maps and sets. */
 export function orderedFingerprint(value: unknown, describeLocation: () => string): string {
-  return new TextWriter(orderedStyle, value, describeLocation).write(value)
+  return new TextWriter(orderedStyle, value, describeLocation).writeRoot()
 }
 
 /** The text that `hmac` signs: a {@link fingerprint} that keeps the sign of zero. */
 export function signatureText(value: unknown, describeLocation: () => string): string {
-  return new TextWriter(signatureStyle, value, describeLocation).write(value)
+  return new TextWriter(signatureStyle, value, describeLocation).writeRoot()
 }
 
 /**
@@ -49,7 +49,7 @@ export function signatureText(value: unknown, describeLocation: () => string): s
  * @throws UsageError with the path of a part that is not data (see `validate`).
  */
 export function stateFingerprint(value: unknown, describeLocation: () => string): string {
-  return new TextWriter(stateStyle, value, describeLocation).write(value)
+  return new TextWriter(stateStyle, value, describeLocation).writeRoot()
 }
 
 const equalityStyle: TextStyle = {

@@ -1,15 +1,16 @@
+import { RepeatFinder } from './graph.ts'
 import { className, isObject, readOpaqueContents } from './kind.ts'
 import { type TextStyle, TextWriter } from './text-writer.ts'
 
 /**
  * A value on one line, for messages. JSON values appear as JSON, and others as `undefined`, `NaN`,
- * `5n`, `Set{1,2}` or `Map{"a"=>1}`. It accepts any value.
+ * `5n`, `Set{1,2}` or `Map{"a"=>1}`. It accepts a value of any type.
  */
 export function formatValue(value: unknown): string {
-  return new TextWriter(displayStyle, value, String).write(value)
+  return new TextWriter(displayStyle, value, String, new RepeatFinder(value)).writeRoot()
 }
 
-const displayStyle: TextStyle = {
+export const displayStyle: TextStyle = {
   sortsKeys: false,
   sortsCollections: false,
   negativeZero: '0',

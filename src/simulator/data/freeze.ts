@@ -1,3 +1,4 @@
+import { explainOverflow } from './depth.ts'
 import { classify, isObject, type Kind, listChildren } from './kind.ts'
 
 /**
@@ -13,6 +14,14 @@ const knownImmutable = new WeakSet<object>()
  * made. Typed arrays and dates cannot be frozen. An object that is frozen already is left as it is.
  */
 export function deepFreeze(value: unknown): void {
+  try {
+    freezeParts(value)
+  } catch (error) {
+    throw explainOverflow(error, value)
+  }
+}
+
+function freezeParts(value: unknown): void {
   if (!isObject(value) || Object.isFrozen(value)) return
   const kind = classify(value)
   if (kind === 'binary' || kind === 'opaque') return
@@ -20,7 +29,7 @@ export function deepFreeze(value: unknown): void {
     for (const name of mutators[kind])
       Object.defineProperty(value, name, { value: throwFrozenError })
   Object.freeze(value)
-  for (const part of listChildren(value, kind)) deepFreeze(part)
+  for (const part of listChildren(value, kind)) freezeParts(part)
 }
 
 function throwFrozenError(): never {

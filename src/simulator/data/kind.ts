@@ -93,6 +93,20 @@ export function binaryElements(value: Binary): ArrayLike<number | bigint> {
     : new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
 }
 
+/** From this many bytes on, a fast path for binary data is worth its setup. */
+export const longBinaryMin = 256
+
+export function isLongBinary(value: object): value is Binary {
+  return classify(value) === 'binary' && (value as Binary).byteLength >= longBinaryMin
+}
+
+/** Not a copy. */
+export function viewBinary(value: Binary): DataView {
+  return ArrayBuffer.isView(value)
+    ? new DataView(value.buffer, value.byteOffset, value.byteLength)
+    : new DataView(value)
+}
+
 /**
  * Returns a readable representation of an opaque object: the result of its `toJSON`, or the text of
  * an error or a regular expression. `undefined` if there is none.

@@ -5,16 +5,23 @@
  *
  * Other values follow JSON's rules: a class instance is written by its `toJSON` or its fields, and
  * a function is omitted. An object that occurs twice is written twice, unless it contains itself.
+ * In a dense graph (see `graph.ts`) it is written once, with an id, and then only as that id.
  */
 import { createDate } from './dates.ts'
+import { explainOverflow } from './depth.ts'
+import { isSmallTree, measureGraph, RepeatFinder } from './graph.ts'
 import {
   type Binary,
   binaryElements,
   builtInName,
   classify,
   type Fields,
+  getField,
+  isLongBinary,
   isObject,
+  longBinaryMin,
   setField,
+  viewBinary,
 } from './kind.ts'
 
 const tagKey = '$lightcone'
@@ -38,13 +45,15 @@ interface SerializeOptions {
   readonly prefersToJson?: { readonly date: boolean; readonly binary: boolean }
   /** Returns the object to write in place of one that has no `toJSON`. */
   readonly getContents?: (value: object) => object
+  /** Makes long binary data compact. Release 0.7.0 and earlier cannot read the result. */
+  readonly toBase64?: (bytes: DataView) => string
 }
 
 /**
  * JSON text from which {@link deserialize} makes an `equal` value, with its keys in order.
  */
 export function serialize(value: unknown, options: SerializeOptions = {}): string {
-  return JSON.stringify(encode(value, [], options))
+  return JSON.stringify(toJsonValue(value, options))
 }
 
 /** @throws SyntaxError if the text is not JSON, or has a malformed tagged record. */
@@ -54,13 +63,23 @@ export function deserialize(text: string): unknown {
 }
 
 /** The JSON value that {@link serialize} writes, for callers that lay out the text themselves. */
-export function toJsonValue(value: unknown): unknown {
-  return encode(value, [], {})
+export function toJsonValue(value: unknown, options: SerializeOptions = {}): unknown {
+  try {
+    return encode(value, { options, ancestors: [], repeats: new RepeatFinder(value) })
+  } catch (error) {
+    throw explainOverflow(error, value)
+  }
 }
 
 /** The inverse of {@link toJsonValue}. It reuses, and changes, the objects that it is given. */
 export function fromJsonValue(json: unknown): unknown {
-  return decode(json, [])
+  return decode(json, { ancestors: [], shared: new Map() })
+}
+
+/** JSON does not look inside maps and sets, nor at the fields of an object that has `toJSON`. */
+const jsonWalk = {
+  listParts: (object: object) =>
+    'toJSON' in object || ArrayBuffer.isView(object) ? [] : Object.values(object),
 }
 
 /**
@@ -69,6 +88,8 @@ export function fromJsonValue(json: unknown): unknown {
  * of maps and sets.
  */
 export function lossyJson(value: unknown): string {
+  if (!isSmallTree(value, jsonWalk) && measureGraph(value, jsonWalk).isDense)
+    return serialize(value)
   try {
     return JSON.stringify(value) ?? ''
   } catch {
@@ -76,45 +97,23 @@ export function lossyJson(value: unknown): string {
   }
 }
 
-/**
- * The length of a value's JSON, in UTF-16 units. A set counts as the list of its members, a map as
- * the list of its entries, a buffer as the list of its bytes, and a bigint as its digits in quotes.
- */
-export function measureJson(value: unknown): number {
-  try {
-    const text = JSON.stringify(value) ?? ''
-    // JSON writes every collection as {}. A replacer would slow down the values that have none.
-    if (!text.includes('{}')) return text.length
-  } catch {
-    // It holds a bigint or a cycle.
-  }
-  try {
-    return JSON.stringify(value, expandForJson).length
-  } catch {
-    return serialize(value).length
-  }
-}
-
-function expandForJson(_key: string, part: unknown): unknown {
-  if (typeof part === 'bigint') return `${part}`
-  if (!isObject(part)) return part
-  const kind = classify(part)
-  if (kind === 'map' || kind === 'set') return [...(part as Iterable<unknown>)]
-  return kind === 'binary' && !('length' in part)
-    ? Array.from(binaryElements(part as Binary))
-    : part
-}
-
 function createTagged(tag: string, value?: unknown): Fields {
   return { [tagKey]: tag, value }
 }
 
-function encode(value: unknown, ancestors: object[], options: SerializeOptions): unknown {
+interface Encoding {
+  readonly options: SerializeOptions
+  readonly ancestors: object[]
+  readonly repeats: RepeatFinder
+}
+
+function encode(value: unknown, encoding: Encoding): unknown {
   if (typeof value === 'number')
     return Number.isFinite(value) ? value : createTagged('number', `${value}`)
   if (typeof value === 'bigint') return createTagged('bigint', `${value}`)
   if (value === undefined) return createTagged('undefined')
   if (!isObject(value)) return value
+  const { options, ancestors, repeats } = encoding
   const level = ancestors.indexOf(value)
   if (level >= 0) return createTagged('cycle', ancestors.length - level)
   const kind = classify(value)
@@ -124,13 +123,18 @@ function encode(value: unknown, ancestors: object[], options: SerializeOptions):
     ((kind !== 'binary' && kind !== 'date') || options.prefersToJson?.[kind])
   ) {
     const replacement: unknown = toJSON.call(value)
-    if (replacement !== value) return encode(replacement, ancestors, options)
+    if (replacement !== value) return encode(replacement, encoding)
   }
+  if (repeats.isRepeat(value)) return createTagged('repeat', repeats.getId(value))
   ancestors.push(value)
   const contents = options.getContents?.(value) ?? value
-  const json = encodeContents(contents, (part) => encode(part, ancestors, options))
+  const json =
+    options.toBase64 && isLongBinary(contents)
+      ? createTagged(builtInName(contents), options.toBase64(viewBinary(contents)))
+      : encodeContents(contents, (part) => encode(part, encoding))
   ancestors.pop()
-  return json
+  const id = repeats.getId(value)
+  return id === undefined ? json : { ...createTagged('shared', json), id }
 }
 
 function encodeContents(value: object, encodeChild: (value: unknown) => unknown): unknown {
@@ -162,38 +166,62 @@ function encodeContents(value: object, encodeChild: (value: unknown) => unknown)
   }
 }
 
-function decode(json: unknown, ancestors: object[]): unknown {
+interface Decoding {
+  readonly ancestors: object[]
+  /** By their ids. */
+  readonly shared: Map<unknown, unknown>
+}
+
+function decode(json: unknown, decoding: Decoding): unknown {
   if (!isObject(json)) return json
-  if (!Object.hasOwn(json, tagKey)) return decodeFields(json as Fields, ancestors)
-  const { [tagKey]: tag, value } = json as Fields
-  const decodeChild = (inner: unknown) => decode(inner, ancestors)
+  if (!Object.hasOwn(json, tagKey)) return decodeFields(json as Fields, decoding)
+  const { [tagKey]: tag, value, id } = json as Fields
+  const { ancestors, shared } = decoding
+  const decodeChild = (inner: unknown) => decode(inner, decoding)
   if (tag === 'undefined') return undefined
   if (tag === 'number' && typeof value === 'string') return Number(value)
   if (tag === 'bigint' && typeof value === 'string') return BigInt(value)
   if (tag === 'Date') return createDate(decodeChild(value) as number)
-  if (tag === 'record' && isObject(value)) return decodeFields(value as Fields, ancestors)
+  if (tag === 'record' && isObject(value)) return decodeFields(value as Fields, decoding)
+  if (tag === 'shared') return shared.set(id, decodeChild(value)).get(id)
+  if (tag === 'repeat' && shared.has(value)) return shared.get(value)
   if (tag === 'cycle' && typeof value === 'number' && value >= 1 && value <= ancestors.length)
     return ancestors.at(-value)
-  const decoded = Array.isArray(value) ? decodeCollection(String(tag), value, ancestors) : null
+  const decoded = Array.isArray(value)
+    ? decodeCollection(String(tag), value, decoding)
+    : decodeBase64(String(tag), value)
   if (decoded === null)
     throw new SyntaxError(`${JSON.stringify(json).slice(0, 80)} is not a serialized value`)
   return decoded
 }
 
+declare function atob(base64: string): string
+
+function decodeBase64(tag: string, base64: unknown): object | null {
+  if (typeof base64 !== 'string' || base64.length < longBinaryMin) return null
+  const text = atob(base64)
+  const { buffer } = new Uint8Array(text.length).map((_, index) => text.charCodeAt(index))
+  if (tag === 'ArrayBuffer') return buffer
+  if (tag === 'DataView') return new DataView(buffer)
+  const TypedArray = getField<new (buffer: ArrayBuffer) => object>(typedArrays, tag)
+  return TypedArray ? new TypedArray(buffer) : null
+}
+
 /** Decodes a record or an array in place. */
-function decodeFields(fields: Fields, ancestors: object[]): Fields {
-  ancestors.push(fields)
-  for (const name of Object.keys(fields)) fields[name] = decode(fields[name], ancestors)
-  ancestors.pop()
+function decodeFields(fields: Fields, decoding: Decoding): Fields {
+  decoding.ancestors.push(fields)
+  for (const name of Object.keys(fields)) fields[name] = decode(fields[name], decoding)
+  decoding.ancestors.pop()
   return fields
 }
 
 function decodeCollection(
   tag: string,
   items: readonly unknown[],
-  ancestors: object[],
+  decoding: Decoding,
 ): object | null {
-  const decodeChild = (inner: unknown) => decode(inner, ancestors)
+  const { ancestors } = decoding
+  const decodeChild = (inner: unknown) => decode(inner, decoding)
   if (tag === 'Set' || (tag === 'Map' && items.every(Array.isArray))) {
     const collection = tag === 'Set' ? new Set() : new Map()
     ancestors.push(collection)

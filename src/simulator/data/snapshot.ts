@@ -2,6 +2,7 @@ import { Immer } from 'immer'
 import { cloneGraph } from './clone.ts'
 import { identical } from './equal.ts'
 import { deepFreeze } from './freeze.ts'
+import { printingWalk, RepeatFinder } from './graph.ts'
 import { classify, type Fields, isInheritedName, isObject } from './kind.ts'
 
 // Immer would also freeze a Map with private fields, which a snapshot shares with the live state.
@@ -18,9 +19,11 @@ const immer = /* @__PURE__ */ new Immer({ autoFreeze: false })
 export function snapshot<Value extends object>(value: Value, previous?: Value): Value {
   if (previous !== undefined && identical(previous, value)) return previous
   if (previous === undefined || !canPatch(previous, value)) return frozenCopy(value)
+  const repeats = new RepeatFinder(value, printingWalk)
   const patched = immer.produce(previous, (draft) =>
-    patch(draft as Fields, previous as Fields, value as Fields, [value]),
+    patch(draft as Fields, previous as Fields, value as Fields, [value], repeats),
   )
+  if (repeats.isDense) return frozenCopy(value)
   deepFreeze(patched)
   return patched
 }
@@ -31,17 +34,32 @@ function frozenCopy<Value extends object>(value: Value): Value {
   return copy
 }
 
-function patch(draft: Fields, previous: Fields, value: Fields, ancestors: readonly object[]): void {
+/** Gives up on a dense graph. */
+function patch(
+  draft: Fields,
+  previous: Fields,
+  value: Fields,
+  ancestors: readonly object[],
+  repeats: RepeatFinder,
+): void {
+  repeats.countVisit()
   if (Array.isArray(value)) draft.length = value.length
   else for (const name of Object.keys(previous)) if (!Object.hasOwn(value, name)) delete draft[name]
   for (const name of Object.keys(value)) {
+    if (repeats.isDense) return
     const existed = Object.hasOwn(previous, name)
     const before = existed ? previous[name] : undefined
     const after = value[name]
     if (existed && identical(before, after)) continue
     if (!isObject(after)) draft[name] = after
     else if (isObject(before) && canPatch(before, after) && !ancestors.includes(after))
-      patch(draft[name] as Fields, before as Fields, after as Fields, [...ancestors, after])
+      patch(
+        draft[name] as Fields,
+        before as Fields,
+        after as Fields,
+        [...ancestors, after],
+        repeats,
+      )
     else draft[name] = frozenCopy(after)
   }
 }

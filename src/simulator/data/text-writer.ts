@@ -1,3 +1,5 @@
+import { explainOverflow } from './depth.ts'
+import type { RepeatFinder } from './graph.ts'
 import {
   type Binary,
   binaryElements,
@@ -17,6 +19,8 @@ export interface TextStyle {
   /** Whether the entries of maps and the members of sets are sorted. */
   readonly sortsCollections: boolean
   readonly negativeZero: '0' | '-0'
+  /** May return a shorter text for binary data. */
+  summarize?(value: Binary): string | undefined
   /** Whether an object other than a record or a plain array can be written. */
   accepts(value: object, kind: Kind): boolean
   /**
@@ -39,32 +43,46 @@ export class TextWriter {
   private readonly root: unknown
   private readonly where: () => string
   private readonly ancestors: object[] = []
+  private readonly repeats: RepeatFinder | undefined
 
-  constructor(style: TextStyle, root: unknown, where: () => string) {
+  /** With `repeats`, a dense graph has labels, as in `#1={…}`, and references to them, as `#1`. */
+  constructor(style: TextStyle, root: unknown, where: () => string, repeats?: RepeatFinder) {
+    this.repeats = repeats
     this.style = style
     this.root = root
     this.where = where
   }
 
-  write(value: unknown): string {
+  /** @throws UsageError if the value is too deep for the stack. */
+  writeRoot(): string {
+    try {
+      return this.write(this.root)
+    } catch (error) {
+      throw explainOverflow(error, this.root, this.where() || undefined)
+    }
+  }
+
+  private writePrimitive(value: unknown): string {
     if (typeof value === 'string') return quote(value)
     if (typeof value === 'number')
       return Object.is(value, -0) ? this.style.negativeZero : `${value}`
-    if (isObject(value)) return this.writeObject(value)
     if (typeof value === 'bigint') return `${value}n`
     if (typeof value === 'function' || typeof value === 'symbol')
       return this.style.reject(value, this.root, this.where)
     return String(value)
   }
 
-  private writeObject(value: object): string {
+  private write(value: unknown): string {
+    if (!isObject(value)) return this.writePrimitive(value)
     const { ancestors } = this
     const level = ancestors.indexOf(value)
     if (level >= 0) return `Cycle(${ancestors.length - level})`
+    if (this.repeats?.isRepeat(value)) return `#${this.repeats.getId(value)}`
+    const id = this.repeats?.getId(value)
     ancestors.push(value)
     const text = this.writeContents(value, classify(value))
     ancestors.pop()
-    return text
+    return id === undefined ? text : `#${id}=${text}`
   }
 
   private writeContents(value: object, kind: Kind): string {
@@ -85,13 +103,8 @@ export class TextWriter {
       }
       case 'set':
         return `Set${this.join([...(value as Set<unknown>)].map((part) => this.write(part)))}`
-      case 'binary': {
-        const name = builtInName(value)
-        return (
-          (name === 'Uint8Array' ? 'bytes' : name) +
-          this.writeElements(binaryElements(value as Binary))
-        )
-      }
+      case 'binary':
+        return this.style.summarize?.(value as Binary) ?? this.writeBinary(value as Binary)
       case 'date':
         return `Date(${Number(value)})`
       case 'instance':
@@ -99,6 +112,16 @@ export class TextWriter {
       case 'opaque':
         return `${className(value)}(${this.write(readOpaqueContents(value))})`
     }
+  }
+
+  private writeBinary(value: Binary): string {
+    const name = builtInName(value)
+    const elements = binaryElements(value)
+    // `join` is many times faster, but omits the `n` of a bigint and the sign of zero.
+    const text = /^(?:Big|Float)/.test(name)
+      ? this.writeElements(elements)
+      : `[${Uint8Array.prototype.join.call(elements)}]`
+    return (name === 'Uint8Array' ? 'bytes' : name) + text
   }
 
   private writeElements(elements: ArrayLike<unknown>): string {

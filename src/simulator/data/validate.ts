@@ -117,6 +117,15 @@ export function isBuffer(value: object): boolean {
   return ArrayBuffer.isView(value) && className(value) === 'Buffer'
 }
 
+/** Formats the path through objects of which each holds the next, such as `queue[2].next`. */
+export function formatObjectPath(objects: readonly object[]): string {
+  return objects
+    .slice(1)
+    .map((child, index) => listPathSegments(objects[index]!).find(([, it]) => it === child)?.[0])
+    .join('')
+    .replace(/^\./, '')
+}
+
 /** Lists the children of an object, each with its path segment. */
 function listPathSegments(value: object): (readonly [step: string, part: unknown])[] {
   switch (classify(value)) {

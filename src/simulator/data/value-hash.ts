@@ -1,6 +1,11 @@
+import { isStackOverflow } from '../kernel/errors.ts'
 import { hashText } from '../kernel/text-hash.ts'
-import { formatValue } from './format.ts'
-import { classify } from './kind.ts'
+import { hashBytes } from './binary-hash.ts'
+import { clone } from './clone.ts'
+import { displayStyle } from './format.ts'
+import { measureGraph, RepeatFinder } from './graph.ts'
+import { builtInName, classify, type Fields, isObject, longBinaryMin } from './kind.ts'
+import { type TextStyle, TextWriter } from './text-writer.ts'
 
 // Type tags, mixed in before each value so that values of different types hash differently.
 const typeTags = {
@@ -17,6 +22,48 @@ const typeTags = {
 /** The FNV-1a offset basis. */
 const initialHash = 0x811c9dc5 | 0
 const floatBuffer = new DataView(new ArrayBuffer(8))
+
+/** From this many bytes on, binary data is hashed by words, and not as a record of its elements. */
+const largeBinaryMin = 65_536
+/** The hashes of the names `'0'`, `'1'`, … */
+const indexHashes: number[] = []
+
+const hashedStyle: TextStyle = {
+  ...displayStyle,
+  summarize: (value) =>
+    value.byteLength < largeBinaryMin ? undefined : `${builtInName(value)}(${hashBytes(value)})`,
+}
+
+/** Fewer than any dense graph has on its paths. */
+const uncheckedObjectsMax = 20_000
+const uncheckedDepthMax = 16
+
+/**
+ * Stops the recursion over a cyclic or dense graph. It measures only a value that turns out deep or
+ * large, because checking first would slow down every message.
+ */
+class TreeCheck {
+  /** `null` once it has passed. */
+  root: unknown = null
+  objectsLeft = 0
+
+  run(): void {
+    if (!isTree(this.root)) throw notATree
+    this.root = null
+  }
+}
+
+const notATree = Symbol('not a tree')
+
+function isTree(value: unknown): boolean {
+  const { isCyclic, isDense } = measureGraph(value, { listParts: listHashedParts })
+  return !isCyclic && !isDense
+}
+
+function listHashedParts(object: object): readonly unknown[] {
+  if (Array.isArray(object)) return object
+  return ArrayBuffer.isView(object) ? [] : Object.values(object)
+}
 
 /**
  * Caches the name and string value last seen at one position of a message. The next message usually
@@ -40,13 +87,18 @@ class HashCacheEntry {
    * every entry to save an argument in the recursion.
    */
   readonly isExact: boolean
+  readonly check: TreeCheck
+  private readonly depth: number
 
-  constructor(isExact: boolean) {
+  constructor(isExact: boolean, check: TreeCheck, depth = 0) {
     this.isExact = isExact
+    this.check = check
+    this.depth = depth
   }
 
   append(): HashCacheEntry {
-    const entry = new HashCacheEntry(this.isExact)
+    if (this.depth >= uncheckedDepthMax) this.check.run()
+    const entry = new HashCacheEntry(this.isExact, this.check, this.depth + 1)
     if (this.lastChild === null) this.firstChild = entry
     else this.lastChild.nextSibling = entry
     this.lastChild = entry
@@ -77,24 +129,36 @@ export class ValueHash {
   /** The `type` of the value hashed last, whose cache is `currentCache`. */
   private currentType = ''
   private currentCache: HashCacheEntry
+  private readonly check = new TreeCheck()
 
   constructor(isExact = false) {
-    this.currentCache = new HashCacheEntry(isExact)
+    this.currentCache = new HashCacheEntry(isExact, this.check)
   }
 
+  /** @throws UsageError if a cycle, a map or a set in it is too deep for the stack. */
   hash(value: unknown): number {
+    this.check.root = value
+    this.check.objectsLeft = uncheckedObjectsMax
     try {
       return this.hashTree(value)
-    } catch {
-      // The stack has overflowed on a cycle. Checking for one first would slow down every message.
-      this.currentCache = new HashCacheEntry(this.currentCache.isExact)
+    } catch (error) {
+      this.currentCache = new HashCacheEntry(this.currentCache.isExact, this.check)
       this.cachesByType.set(this.currentType, this.currentCache)
-      return hashFormattedValue(value, initialHash)
+      return isStackOverflow(error) && isTree(value)
+        ? hashDeepTree(value, this.currentCache)
+        : hashFormattedValue(value, initialHash)
+    } finally {
+      this.check.root = null
     }
   }
 
   private hashTree(value: unknown): number {
-    if (typeof value !== 'object' || value === null || Array.isArray(value))
+    if (
+      typeof value !== 'object' ||
+      value === null ||
+      Array.isArray(value) ||
+      ArrayBuffer.isView(value)
+    )
       return hashValue(value, initialHash, this.currentCache)
     const { type } = value as { readonly type?: unknown }
     // Values without a string `type` share one cache.
@@ -104,19 +168,21 @@ export class ValueHash {
   }
 
   private selectCache(type: string): void {
-    const cache = this.cachesByType.get(type) ?? new HashCacheEntry(this.currentCache.isExact)
+    const cache =
+      this.cachesByType.get(type) ?? new HashCacheEntry(this.currentCache.isExact, this.check)
     this.cachesByType.set(type, cache)
     this.currentType = type
     this.currentCache = cache
   }
 }
 
+/** @param count How many fields have been hashed already. */
 function hashRecord(
   fields: Readonly<Record<string, unknown>>,
   hash: number,
   cache: HashCacheEntry,
+  count = 0,
 ): number {
-  let count = 0
   let next = cache.firstChild
   for (const name in fields) {
     const value = fields[name]
@@ -139,6 +205,51 @@ function hashRecord(
   return mixWord(hash + typeTags.record, count)
 }
 
+/** Equals `hashValue` for a tree without inherited fields, but uses no recursion. */
+function hashDeepTree(root: unknown, cache: HashCacheEntry): number {
+  let hash = initialHash
+  /** Yields each part at the moment when it must be hashed. */
+  function* visit(value: unknown): Generator<unknown> {
+    if (!isObject(value) || ArrayBuffer.isView(value)) hash = hashValue(value, hash, cache)
+    else if (Array.isArray(value)) {
+      hash = mixWord(hash + typeTags.list, value.length)
+      yield* value
+    } else {
+      let count = 0
+      for (const [name, field] of Object.entries(value)) {
+        if (field === undefined || typeof field === 'function') continue
+        count++
+        hash = mixWord(hash, hashText(name))
+        yield field
+      }
+      if (cache.isExact && hasHiddenContents(value)) hash = hashFormattedValue(value, hash)
+      hash = mixWord(hash + typeTags.record, count)
+    }
+  }
+  for (const stack = [visit(root)]; stack.length > 0; ) {
+    const { done, value } = stack.at(-1)!.next()
+    if (done) stack.pop()
+    else stack.push(visit(value))
+  }
+  return hash
+}
+
+/** Unless the array is large, this equals `hashRecord`, but creates no string for each element. */
+function hashTypedArray(given: Uint8Array, hash: number, cache: HashCacheEntry): number {
+  if (given.byteLength >= largeBinaryMin) return hashFormattedValue(given, hash)
+  // A `Buffer` inherits the fields `parent` and `offset`, which would bring in unrelated memory.
+  const { byteLength } = given.buffer
+  const isSlice = byteLength >= largeBinaryMin || byteLength === Object(given.constructor).poolSize
+  const array = isSlice ? clone(given) : given
+  if (array.byteLength < longBinaryMin) return hashRecord(array as never, hash, cache)
+  while (indexHashes.length < array.length) indexHashes.push(hashText(`${indexHashes.length}`))
+  for (let index = 0; index < array.length; index++)
+    hash = hashValue(array[index], mixWord(hash, indexHashes[index]!), cache)
+  const inherited: Fields = {}
+  for (const name in Object.getPrototypeOf(array)) inherited[name] = Reflect.get(array, name)
+  return hashRecord(inherited, hash, cache, array.length)
+}
+
 /** Whether an object holds more than its enumerable fields, as a `Set` does. */
 function hasHiddenContents(value: object): boolean {
   const kind = classify(value)
@@ -146,7 +257,9 @@ function hasHiddenContents(value: object): boolean {
 }
 
 function hashFormattedValue(value: unknown, hash: number): number {
-  return mixWord(hash + typeTags.other, hashText(formatValue(value)))
+  const where = () => "a message or a node's state"
+  const text = new TextWriter(hashedStyle, value, where, new RepeatFinder(value)).writeRoot()
+  return mixWord(hash + typeTags.other, hashText(text))
 }
 
 function hashValue(value: unknown, hash: number, cache: HashCacheEntry): number {
@@ -162,8 +275,10 @@ function hashValue(value: unknown, hash: number, cache: HashCacheEntry): number 
       return mixWord(hash, value ? typeTags.isTrue : typeTags.isFalse)
     case 'object':
       if (value === null) return mixWord(hash, typeTags.missing)
-      return Array.isArray(value)
-        ? hashList(value, hash, cache)
+      if (--cache.check.objectsLeft === 0) cache.check.run()
+      if (Array.isArray(value)) return hashList(value, hash, cache)
+      return ArrayBuffer.isView(value) && 'length' in value
+        ? hashTypedArray(value as Uint8Array, hash, cache)
         : hashRecord(value as Readonly<Record<string, unknown>>, hash, cache)
     case 'bigint':
       return cache.isExact ? hashFormattedValue(value, hash) : mixWord(hash, typeTags.missing)

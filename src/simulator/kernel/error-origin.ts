@@ -3,7 +3,9 @@
 // that change as a failure is minimized. Only file names are used, so that machines with different
 // folders agree.
 
+import { isStackOverflow } from './errors.ts'
 import { findUserFrames, type StackFrame } from './stack-frames.ts'
+import { removeUrlPasswords } from './url-passwords.ts'
 
 /** Functions that throw on behalf of their caller, such as `assertEqual` or `invariant`. */
 const assertionHelper = /(?:^|\.)(?:assert|check|ensure|expect|fail|invariant|must|throw)[^.]*$/
@@ -18,8 +20,7 @@ export function describeErrorOrigin(error: unknown): string {
   const { code } = error as { code?: unknown }
   const type = typeof code === 'string' ? `${error.name} [${code}]` : error.name
   // The frame in which the stack overflows depends on the JIT compiler.
-  const isOverflow = error.name === 'RangeError' && error.message.includes('call stack')
-  const frames = isOverflow ? [] : listOwnFrames(error)
+  const frames = isStackOverflow(error) ? [] : listOwnFrames(error)
   if (frames.length === 0) return `${type}: ${maskValues(String(error.message))}`
   const caller = frames.findIndex(({ functionName }) => !assertionHelper.test(functionName))
   const positions = frames
@@ -37,5 +38,7 @@ export function listOwnFrames({ stack, message }: Pick<Error, 'stack' | 'message
 
 /** Returns a message's first line with `_` for each number, string, list and object. */
 function maskValues(message: string): string {
-  return message.split('\n', 1)[0]!.replace(/"[^"]*"|\[.*\]|\{.*\}|\d+(?:\.\d+)?/g, '_')
+  // Campaign logs store the result.
+  const line = removeUrlPasswords(message.split('\n', 1)[0]!)
+  return line.replace(/"[^"]*"|\[.*\]|\{.*\}|\d+(?:\.\d+)?/g, '_')
 }

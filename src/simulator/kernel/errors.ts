@@ -77,3 +77,9 @@ export class UnavailableStateError extends UsageError {
 export function assertNever(value: never): never {
   throw new InternalError(`A bug in lightcone: no case handles ${JSON.stringify(value)}`)
 }
+
+/** The error may come from another realm. */
+export function isStackOverflow(error: unknown): boolean {
+  const { name, message } = Object(error) as Error
+  return name === 'RangeError' && String(message).includes('call stack')
+}

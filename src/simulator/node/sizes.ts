@@ -1,4 +1,4 @@
-import { measureJson } from '../data/serialize.ts'
+import { measureJson } from '../data/json-size.ts'
 import type { Bytes } from '../kernel/bytes.ts'
 import { UsageError } from '../kernel/errors.ts'
 import type { AnyMessage, MessageOfType } from './context.ts'

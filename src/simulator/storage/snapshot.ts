@@ -7,8 +7,10 @@
  * restoreSnapshot} restore shared references and cycles.
  */
 import { clone } from '../data/clone.ts'
+import { explainOverflow } from '../data/depth.ts'
 import { identical } from '../data/equal.ts'
 import { deepFreeze, isImmutable } from '../data/freeze.ts'
+import { RepeatFinder } from '../data/graph.ts'
 import {
   classify,
   createEmpty,
@@ -31,7 +33,8 @@ export type Versions = ReadonlyMap<object, CollectionVersion> | null
 
 /**
  * Besides the kinds of data, an object can be an `entry`, which is frozen and so identified by
- * reference, or a `cycle`: a reference to an object that contains it.
+ * reference, or a `cycle`: a reference to an object that contains it or, in a dense graph, to any
+ * object that the snapshot already has.
  */
 type SnapshotKind = Kind | 'entry' | 'cycle'
 
@@ -44,7 +47,7 @@ export class Snapshot {
   /**
    * Its parts: primitives, snapshots and versions of tracked collections.
    * A typed array, a date or an opaque (unreadable) object has a copy of its contents instead, and
-   * a cycle the number of levels up to its target.
+   * a cycle the number of levels up to its target, or else the target's negated id.
    */
   readonly values: readonly unknown[]
 
@@ -81,11 +84,10 @@ export function snapshotFields(
   const names = fields.filter((field) => field in record)
   const values = names.map((field) => {
     const before = earlier?.values[earlier.names!.indexOf(field)]
-    return takeSnapshot(
+    return takeRootSnapshot(
       entries.includes(field) ? entryContainer : getChildEntryPaths(logs, field),
       record[field],
       before,
-      [],
       versions,
     )
   })
@@ -94,12 +96,12 @@ export function snapshotFields(
 
 /** Takes a snapshot of an entry of a tracked collection. Returns `earlier` if it is unchanged. */
 export function snapshotEntry(entry: unknown, earlier: unknown): unknown {
-  return takeSnapshot(noPaths, entry, earlier, [], null)
+  return takeRootSnapshot(noPaths, entry, earlier, null)
 }
 
 /** Like {@link snapshotEntry}, but freezes the entry instead of copying its contents. */
 export function snapshotFrozenEntry(entry: unknown, earlier: unknown): unknown {
-  return takeSnapshot('entry', entry, earlier, [], null)
+  return takeRootSnapshot('entry', entry, earlier, null)
 }
 
 /** Picks the given fields of a record, skipping absent ones. The values are not copied. */
@@ -213,12 +215,36 @@ function listMirroredParts(entry: unknown): readonly unknown[] {
   return kind === 'entry' ? (source as unknown[]).map(snapshotFrozenEntry) : values
 }
 
+interface Traversal {
+  readonly ancestors: object[]
+  readonly repeats: RepeatFinder
+}
+
+function takeRootSnapshot(
+  entryPaths: EntryPaths,
+  value: unknown,
+  earlier: unknown,
+  versions: Versions,
+): unknown {
+  if (!isObject(value)) return value
+  try {
+    const traversal = { ancestors: [], repeats: new RepeatFinder(value) }
+    const snapshot = takeSnapshot(entryPaths, value, earlier, traversal, versions)
+    if (!traversal.repeats.isDense) return snapshot
+    // Snapshots are compared by their ids, which must not depend on the parts that were reused.
+    traversal.repeats.restart()
+    return takeSnapshot(entryPaths, value, undefined, traversal, versions)
+  } catch (error) {
+    throw explainOverflow(error, value, 'a persistent field or a saved value')
+  }
+}
+
 /** Takes a snapshot of a value, reusing `earlier`, the previous snapshot at the same position. */
 function takeSnapshot(
   entryPaths: EntryPaths,
   given: unknown,
   earlier: unknown,
-  ancestors: object[],
+  traversal: Traversal,
   versions: Versions,
 ): unknown {
   if (!isObject(given)) return given
@@ -231,8 +257,10 @@ function takeSnapshot(
   const value = unwrapProxy(given)
   const version = versions?.get(value)
   if (version !== undefined) return version
+  const { ancestors, repeats } = traversal
   const level = ancestors.indexOf(value)
   if (level >= 0) return new Snapshot('cycle', value, null, [ancestors.length - level])
+  if (repeats.isRepeat(value)) return new Snapshot('cycle', value, null, [-repeats.getId(value)!])
   const kind = classify(value)
   if (kind === 'binary' || kind === 'date') return new Snapshot(kind, value, null, [clone(value)])
   if (kind === 'opaque') return new Snapshot(kind, value, null, [clone(readPublicContents(value))])
@@ -249,7 +277,7 @@ function takeSnapshot(
             getChildEntryPaths(entryPaths, index),
             parts[index],
             previous[index],
-            ancestors,
+            traversal,
             versions,
           ),
         )
@@ -268,7 +296,7 @@ function takeSnapshot(
         getChildEntryPaths(entryPaths, name),
         (value as Fields)[name],
         previousValue,
-        ancestors,
+        traversal,
         versions,
       ),
     )

@@ -1,6 +1,7 @@
 import { sortBy } from '../data/collections.ts'
 import { escapeControlCharacters } from '../data/format.ts'
 import { classify, isObject } from '../data/kind.ts'
+import { fitPrintBudget } from './print-budget.ts'
 import { FormattedValue, shortJson } from './short-json.ts'
 
 /** Below this length, an object shows none of its contents and a string is not shortened. */
@@ -18,7 +19,7 @@ const depthMax = 8
  * and long collections lose their oldest items.
  */
 export function abbreviate(value: unknown, length: number): string {
-  return escapeControlCharacters(abbreviateWithRawKeys(value, length))
+  return escapeControlCharacters(abbreviateWithRawKeys(fitPrintBudget(value), length))
 }
 
 /** For text that enters a hash. Keys keep their control characters, so escape it when printing. */
@@ -39,7 +40,7 @@ function format(value: unknown, length: number, depth: number): string {
   if (typeof value === 'string') {
     const half = Math.max(length, 2 * lengthMin) >> 1
     const text = value.length > 2 * half ? `${value.slice(0, half)}…${value.slice(-half)}` : value
-    return shortJson(text, Infinity)
+    return escapeControlCharacters(JSON.stringify(text))
   }
   if (!isObject(value) || value instanceof FormattedValue) return shortJson(value)
   const formatItems = (items: readonly unknown[]) =>

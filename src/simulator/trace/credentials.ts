@@ -5,15 +5,17 @@
 import type { Change } from '../data/change.ts'
 import { classify, isObject } from '../data/kind.ts'
 import { hashText } from '../kernel/text-hash.ts'
+import { urlPassword } from '../kernel/url-passwords.ts'
+import { fitPrintBudget } from './print-budget.ts'
 
 /** These match names in lower case, without separators. */
 const credentialName =
-  /(?:password|passwd|passphrase|secret|(?:api|access|account|private|secret)key|(?:api|auth)token|^auth)$/
+  /(?:password|passwd|passphrase|secret|(?:api|access|account|private|secret)key|(?:api|auth|access|refresh|bearer)token|^auth)$/
 const settingsName = /(?:config|configuration|options|opts|settings|credentials|headers|^auth)$/
-/** Elsewhere these are often data, such as the token of a lock. */
-const credentialNameInSettings = /(?:token|authorization|^pass)$/
+/** Elsewhere these are often data, as the token of a lock or a page always is. */
+const credentialNameInSettings =
+  /(?:(?<!fenc(?:e|ing)|lock|lease|page|next|continuation|idempotency)token|authorization|^pass)$/
 
-const urlPassword = /(:\/\/[^\s:/]*:)([^\s/]+)@/g
 const placeholder = /^<(?:secret [\da-f]+|function|promise)>$/
 /** Too few to identify a value. */
 const checksumCount = 0x1000
@@ -22,18 +24,22 @@ const checksumCount = 0x1000
  * Copies data for printing.
  * @param path The keys that lead to the value.
  */
-export function hideCredentials(
+export function hideCredentials(value: unknown, path: readonly unknown[] = []): unknown {
+  return hideInValue(fitPrintBudget(value), path, [])
+}
+
+function hideInValue(
   value: unknown,
-  path: readonly unknown[] = [],
-  ancestors: readonly object[] = [],
+  path: readonly unknown[],
+  ancestors: readonly object[],
 ): unknown {
   if (typeof value === 'string') return hideInString(value, path)
   if (!isObject(value)) return value
   if (ancestors.includes(value)) return '…'
   const inside = [...ancestors, value]
-  const hideItem = (item: unknown) => hideCredentials(item, path, inside)
+  const hideItem = (item: unknown) => hideInValue(item, path, inside)
   const hideEntry = ([key, child]: [unknown, unknown]) =>
-    [key, hideCredentials(child, [...path, key], inside)] as const
+    [key, hideInValue(child, [...path, key], inside)] as const
   switch (classify(value)) {
     case 'array':
       return (value as unknown[]).map(hideItem)

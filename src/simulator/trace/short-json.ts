@@ -1,5 +1,9 @@
 import { escapeControlCharacters, formatValue } from '../data/format.ts'
-import { classify, isObject } from '../data/kind.ts'
+import { type Binary, binaryElements, builtInName, classify, isObject } from '../data/kind.ts'
+import { fitPrintBudget } from './print-budget.ts'
+
+/** The most elements of a typed array to print. */
+const elementsMax = 256
 
 /** Stands for a value in some data, and is printed as the given text. */
 export class FormattedValue {
@@ -15,9 +19,10 @@ export class FormattedValue {
  * `lengthMax` characters.
  */
 export function shortJson(value: unknown, lengthMax = 100): string {
-  const text = escapeControlCharacters(formatCompact(value))
+  const printed = fitPrintBudget(value)
+  const text = escapeControlCharacters(formatCompact(printed))
   if (text.length <= lengthMax) return text
-  const shorter = escapeControlCharacters(formatCompact(value, 2))
+  const shorter = escapeControlCharacters(formatCompact(printed, 2))
   return shorter.length <= lengthMax ? shorter : `${shorter.slice(0, lengthMax - 1)}…`
 }
 
@@ -48,8 +53,19 @@ function formatCompact(
       return `{${fields.join(', ')}}`
     }
     case 'binary':
+      return formatBinary(value as Binary)
     case 'date':
     case 'opaque':
-      return value instanceof Uint8Array ? `<${value.length} bytes>` : formatValue(value)
+      return formatValue(value)
   }
+}
+
+function formatBinary(value: Binary): string {
+  if (value instanceof Uint8Array) return `<${value.length} bytes>`
+  const elements = binaryElements(value)
+  if (elements.length <= elementsMax) return formatValue(value)
+  const first = Array.from({ length: elementsMax }, (_, index) => formatValue(elements[index]))
+  // A byte array of another realm has the name that `formatValue` gives it.
+  const name = builtInName(value).replace('Uint8Array', 'bytes')
+  return `${name}[${first.join()},…${elements.length - elementsMax} more]`
 }

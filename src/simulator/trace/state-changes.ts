@@ -1,10 +1,12 @@
 import type { Change, PathKey } from '../data/change.ts'
 import { equal } from '../data/equal.ts'
 import { escapeControlCharacters } from '../data/format.ts'
+import { printingWalk, RepeatFinder } from '../data/graph.ts'
 import { classify, getField, isObject } from '../data/kind.ts'
 import type { ParentState } from '../node/parts/part-kind.ts'
 import { abbreviate } from './abbreviate.ts'
 import { listNamedChildren } from './named-children.ts'
+import { fitIfDense } from './print-budget.ts'
 import { shortJson } from './short-json.ts'
 
 /** How closely to describe changes. */
@@ -31,13 +33,11 @@ export function listStateChanges(
   after: unknown,
   { depthMax } = detailedStyle,
 ): Change[] {
-  return listChanges(before, after, {
-    path: [],
-    depth: 0,
-    depthMax,
-    compared: new Map(),
-    skipped: [],
-  })
+  const repeats = new RepeatFinder(after, printingWalk)
+  const root = { path: [], depth: 0, depthMax, compared: new Map(), skipped: [], repeats }
+  const changes = listChanges(before, after, root)
+  if (!repeats.isDense) return changes
+  return listChanges(fitIfDense(before), fitIfDense(after), { ...root, repeats: null })
 }
 
 /** Describes the differences between two states: `votedFor: null → "n1"`, `log + {term: 2}`. */
@@ -99,15 +99,19 @@ interface Field {
   readonly compared: Map<unknown, unknown>
   /** Gains an instance each time that it is met again. */
   readonly skipped: object[]
+  /** Ends the comparison of a dense graph, which would repeat each change under many paths. */
+  readonly repeats: RepeatFinder | null
 }
 
-function descend({ path, depth, depthMax, compared, skipped }: Field, key: PathKey): Field {
-  return { path: [...path, key], depth: depth + 1, depthMax, compared, skipped }
+function descend(field: Field, key: PathKey): Field {
+  return { ...field, path: [...field.path, key], depth: field.depth + 1 }
 }
 
 function listChanges(before: unknown, after: unknown, field: Field): Change[] {
   if (before === after) return []
-  const { path, depth, depthMax, compared, skipped } = field
+  const { path, depth, depthMax, compared, skipped, repeats } = field
+  if (isObject(after)) repeats?.countVisit()
+  if (repeats?.isDense) return []
   // Instances often refer to their owners, which would repeat a change under many paths.
   if (isObject(before) && isObject(after) && classify(after) === 'instance') {
     if (compared.get(after) === before) {

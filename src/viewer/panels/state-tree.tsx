@@ -2,6 +2,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { equal } from '../../simulator/data/equal.ts'
 import { listNamedChildren } from '../../simulator/trace/named-children.ts'
+import { fitIfDense } from '../../simulator/trace/print-budget.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import { Button } from '../controls/button.tsx'
 
@@ -13,7 +14,13 @@ export function StateTree(props: Omit<FieldsProps, 'path' | 'ancestors'>): JSX.E
   if (listNamedChildren(props.value) === null) return <Leaf {...props} />
   return (
     <ul class="tree">
-      <Fields {...props} path={[]} ancestors={[]} />
+      <Fields
+        {...props}
+        value={fitIfDense(props.value)}
+        before={fitIfDense(props.before)}
+        path={[]}
+        ancestors={[]}
+      />
     </ul>
   )
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { measureJson } from '../../../src/simulator/data/serialize.ts'
+import { measureJson } from '../../../src/simulator/data/json-size.ts'
 import { UsageError } from '../../../src/simulator/kernel/errors.ts'
 import { percent } from '../../../src/simulator/kernel/probability.ts'
 import { ms } from '../../../src/simulator/kernel/time.ts'

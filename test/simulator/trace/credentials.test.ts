@@ -103,6 +103,14 @@ it('a row keeps its other fields, and shows whether its password has changed', (
   expect(hideCredentials(hidden)).toEqual(hidden)
 })
 
+it("an access token is hidden anywhere, and a lock's token nowhere", () => {
+  const options = { fencingToken: '34', lock_token: 'a', pageToken: 'b' }
+  expect(hideCredentials({ options, access_token: password })).toEqual({
+    options,
+    access_token: expect.stringContaining('<secret'),
+  })
+})
+
 it('credentials are found in collections, also in cyclic ones', () => {
   const list: unknown[] = [new Set([new Map([['DB_PASSWORD', password]])])]
   list.push(list)

@@ -3,7 +3,7 @@
 
 import { sumBy } from '../../../simulator/data/collections.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
-import { measureJson } from '../../../simulator/data/serialize.ts'
+import { measureJson } from '../../../simulator/data/json-size.ts'
 import type { Bytes } from '../../../simulator/kernel/bytes.ts'
 import { hashText } from '../../../simulator/kernel/text-hash.ts'
 

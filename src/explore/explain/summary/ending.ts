@@ -85,5 +85,5 @@ export function describeComparison(thrown: unknown): string[] {
   if (!isObject(actual) || !/…|Array\(\d+\)/.test(String(message))) return []
   const text = abbreviate(actual, 90)
   if (!text.includes('…') || !isObject(expected)) return [`The actual value is ${text}.`]
-  return [`The two values differ in ${abbreviate(listDifferences(actual, expected, 0), 90)}.`]
+  return [`The two values differ in ${abbreviate(listDifferences(actual, expected), 90)}.`]
 }

@@ -1,6 +1,7 @@
 import { mapValues } from '../../../simulator/data/collections.ts'
 import { classify, type Fields, isObject } from '../../../simulator/data/kind.ts'
 import { seconds } from '../../../simulator/kernel/time.ts'
+import { fitPrintBudget } from '../../../simulator/trace/print-budget.ts'
 import { FormattedValue } from '../../../simulator/trace/short-json.ts'
 import type { Analysis } from '../analysis.ts'
 import { formatRoundedTime } from '../event-text.ts'
@@ -34,7 +35,7 @@ export function annotateReadings(data: unknown, step: Step, { nodes, graph }: An
     if (Array.isArray(value)) return value.map(descend)
     return classify(value) === 'record' ? mapValues(value as Fields, descend) : value
   }
-  return annotate(data, 0)
+  return annotate(fitPrintBudget(data), 0)
 }
 
 export function isClockReading(value: unknown, step: Step, analysis: Analysis): boolean {

@@ -3,10 +3,12 @@
 
 import type { Change } from '../../../simulator/data/change.ts'
 import { equal } from '../../../simulator/data/equal.ts'
-import { isObject } from '../../../simulator/data/kind.ts'
+import { isLongBinary, isObject } from '../../../simulator/data/kind.ts'
 import { listLeaves } from '../../../simulator/trace/named-children.ts'
+import { fitPrintBudget } from '../../../simulator/trace/print-budget.ts'
 import { getKeyName } from '../../../simulator/trace/state-changes.ts'
 import { getMessage } from '../effect-recorder.ts'
+import { revealBytes } from './byte-text.ts'
 import type { Step } from './steps.ts'
 import type { Subject } from './subject.ts'
 
@@ -27,7 +29,7 @@ export function findNamedValues(
   subject: Subject | null,
 ): Map<string, Step[]> {
   const { actual, expected } = Object(thrown) as { actual?: unknown; expected?: unknown }
-  const differences = listDifferences(actual, expected, 0)
+  const differences = listDifferences(actual, expected)
   // A wrong count says nothing about the steps that happen to mention the same number.
   if (typeof actual === 'number') return new Map()
   const fromDiff = listValuesInData(differences)
@@ -82,7 +84,7 @@ function listValues(text: string): string[] {
 
 /** Lists the words of a text, other than source locations, times and single characters. */
 function listWords(text: string): string[] {
-  const words = text.replace(/[\w./@-]+\.\w+:\d+|\b[\d.]+ (?:µs|ms|s|bytes)\b/g, '')
+  const words = text.replace(/(?<![\w./@-])[\w./@-]+\.\w+:\d+|\b[\d.]+ (?:µs|ms|s|bytes)\b/g, '')
   return words.match(/\w[\w.-]*\w/g) ?? []
 }
 
@@ -99,9 +101,15 @@ function listValuesInStep({ event, content, changes, children, description }: St
 }
 
 /** Lists the missing, extra and wrong parts of `actual`. Order counts only if nothing else differs. */
-export function listDifferences(actual: unknown, expected: unknown, depth: number): unknown[] {
+export function listDifferences(actual: unknown, expected: unknown): unknown[] {
+  return compareParts(fitPrintBudget(actual), fitPrintBudget(expected), 0)
+}
+
+function compareParts(actual: unknown, expected: unknown, depth: number): unknown[] {
   if (depth > depthMax || equal(actual, expected)) return []
   if (!isObject(actual) || !isObject(expected)) return [actual, expected]
+  if (isLongBinary(actual) || isLongBinary(expected))
+    return [revealBytes(actual), revealBytes(expected)]
   if (Symbol.iterator in actual && Symbol.iterator in expected) {
     const extra = [] as unknown[]
     const missing = [...(expected as Iterable<unknown>)]
@@ -114,6 +122,6 @@ export function listDifferences(actual: unknown, expected: unknown, depth: numbe
   }
   const [left, right] = [actual, expected] as Record<string, unknown>[]
   return Object.keys({ ...left, ...right }).flatMap((key) =>
-    key in left! && key in right! ? listDifferences(left![key], right![key], depth + 1) : key,
+    key in left! && key in right! ? compareParts(left![key], right![key], depth + 1) : key,
   )
 }

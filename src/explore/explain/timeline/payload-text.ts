@@ -7,6 +7,7 @@ import { classify, type Fields, isObject } from '../../../simulator/data/kind.ts
 import type { AnyMessage } from '../../../simulator/node/context.ts'
 import { formatMessage } from '../../../simulator/trace/message-text.ts'
 import { formatTcpData, quoteBytes } from '../../../simulator/trace/packet-text.ts'
+import { fitPrintBudget } from '../../../simulator/trace/print-budget.ts'
 import { FormattedValue, shortJson } from '../../../simulator/trace/short-json.ts'
 import { contentLength } from './steps.ts'
 
@@ -56,9 +57,10 @@ export function formatShortValue(
   limit: PayloadLimit,
   print = (data: unknown) => shortJson(data, Infinity),
 ): string {
-  let text = print(value)
+  const printed = fitPrintBudget(value)
+  let text = print(printed)
   for (const count of itemCounts)
-    if (text.length > limit.messageLength) text = print(shorten(value, count, limit, 0))
+    if (text.length > limit.messageLength) text = print(shorten(printed, count, limit, 0))
   return cutMiddle(text, overrunMax * limit.messageLength)
 }
 

@@ -12,6 +12,7 @@ import { equal } from '../../../simulator/data/equal.ts'
 import { classify, type Fields, isObject } from '../../../simulator/data/kind.ts'
 import { abbreviate } from '../../../simulator/trace/abbreviate.ts'
 import { listNamedChildren } from '../../../simulator/trace/named-children.ts'
+import { fitPrintBudget } from '../../../simulator/trace/print-budget.ts'
 import { FormattedValue, shortJson } from '../../../simulator/trace/short-json.ts'
 
 /** Bounds the work on cyclic values. */
@@ -37,13 +38,13 @@ export class ValuePrinter {
    * @param noun The field that holds it. Without one, only its parts can get names.
    */
   format(value: unknown, length: number, noun?: string): string {
-    const whole = shortJson(this.compact(value, noun, 0), Infinity)
+    const whole = shortJson(this.compact(fitPrintBudget(value), noun, 0), Infinity)
     return whole.length <= length ? whole : abbreviate(value, length)
   }
 
   /** Lets the parts of a message of real code get names, although its runtime has formatted it. */
   addArguments(message: unknown, noun = 'arg', depth = 0): void {
-    for (const [key, part] of listNamedChildren(message) ?? []) {
+    for (const [key, part] of listNamedChildren(fitPrintBudget(message)) ?? []) {
       const text = shortJson(part, Infinity)
       if (text.length < namedArgumentLengthMin || depth === depthMax) continue
       const name = /^[a-z]+$/i.test(key) && key !== 'args' ? key : noun

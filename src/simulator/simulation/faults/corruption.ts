@@ -1,4 +1,5 @@
 import { clone } from '../../data/clone.ts'
+import { RepeatFinder } from '../../data/graph.ts'
 import {
   type Binary,
   binaryElements,
@@ -36,12 +37,13 @@ const leafTypes = ['number', 'bigint', 'string', 'boolean']
 /** The leaves of a message at any depth, except its `type`. */
 export function listLeaves(message: AnyMessage): Leaf[] {
   const leaves: Leaf[] = []
+  const repeats = new RepeatFinder(message)
   const collect = (owner: object, ancestors: readonly object[], replaceOwner: Leaf['replace']) => {
     for (const [key, value] of listEntries(owner)) {
       if (owner === message && key === 'type') continue
       const replace = (other: unknown) => replaceOwner(copyWithChild(owner, key, other))
       if (leafTypes.includes(typeof value)) leaves.push({ key, value, replace })
-      else if (isObject(value) && !ancestors.includes(value))
+      else if (isObject(value) && !ancestors.includes(value) && !repeats.isRepeat(value))
         collect(value, [...ancestors, value], replace)
     }
   }

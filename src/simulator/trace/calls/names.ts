@@ -13,7 +13,7 @@ const wordPattern = /^(?:v\d{1,2}|[A-Z_-]+|(?:[A-Za-z][a-z]|[_-])(?:[a-z_-]|[A-Z
 /** Replaces each part of a path or key that is not a word by `*`: `/orders/17` is `/orders/*`. */
 export function maskIds(text: string): string {
   return text
-    .replace(/[^/:]*(?:@|%40)[^/:]*/g, '*')
+    .replace(/(?<![^/:])[^/:]*(?:@|%40)[^/:]*/g, '*')
     .replace(/[^/:.]+/g, (part) =>
       part.length <= wordLengthMax && wordPattern.test(part) ? part : '*',
     )
