@@ -16,6 +16,7 @@ export { simulated } from '../inline/simulated.ts'
 export type { SimulatedOptions } from '../inline/simulated-options.ts'
 export type { Adapter, ConformanceOptions } from '../inline/suites/adapter.ts'
 export { checkConformance } from '../inline/suites/check-conformance.ts'
+export type { KeyValueAdapter } from '../inline/suites/key-value/adapter.ts'
 
 installGlobals()
 observeTestRunners()

@@ -70,11 +70,15 @@ interface InstanceHolder {
 /** What a scenario has besides its nodes. */
 export type InlineParts = Omit<ScenarioParts<Nodes>, 'nodes'>
 
+/** How a conformance suite orders its variants, and prints its operations. */
+export type SuiteHooks = Pick<Scenario, 'fixParameters' | 'describeOperation'>
+
 interface InlineTest
   extends Pick<SimulatedOptions, 'swarm' | 'operations' | 'messageType' | 'deepHash'> {
   readonly body: (sim: Sim) => unknown
   readonly getParts: (parameters: Parameters) => InlineParts
   readonly discoveries: FakeDiscoveries
+  readonly hooks?: SuiteHooks | undefined
 }
 
 /** The test with one value for each parameter. The last two fields are `null` during discovery. */
@@ -130,7 +134,7 @@ export class InlineScenario {
             ...this.defineVariant(drawn),
             swarm,
           }))
-    this.scenario = this.addWorkload(declared)
+    this.scenario = this.addWorkload(test.hooks ? { ...declared, ...test.hooks } : declared)
   }
 
   /** Why the results so far do not count: a usage error, or a restart of the test. */
@@ -316,7 +320,12 @@ export class InlineScenario {
     run.startTest(
       instance,
       (sim, test) => {
-        const complete = addOperations({ ...sim, parameters: { ...parameters } }, test, values)
+        const complete = addOperations(
+          { ...sim, parameters: { ...parameters } },
+          test,
+          values,
+          this.test.hooks?.describeOperation,
+        )
         excludeFromFakes(complete)
         const result = body(complete)
         warnOfDoneCallback(body, result)

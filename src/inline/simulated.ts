@@ -11,7 +11,7 @@ import { type FakeDiscoveries, restartOnDiscovery } from './fakes/fake-discoveri
 import { enterOuterProperty } from './generated/outer-property.ts'
 import { wrapStackFormatter } from './globals/stack-formatter.ts'
 import { InlineCampaign, type SimulatedResult } from './inline-campaign.ts'
-import { type InlineParts, InlineScenario } from './inline-scenario.ts'
+import { type InlineParts, InlineScenario, type SuiteHooks } from './inline-scenario.ts'
 import { jestFile } from './jest/jest-state.ts'
 import { findJobChannel } from './jobs/job-messages.ts'
 import { serveRuns } from './jobs/job-server.ts'
@@ -62,6 +62,7 @@ export function simulateVariants(
   options: SimulatedOptions,
   body: (sim: Sim) => unknown,
   vary?: (parameters: Parameters) => Partial<InlineParts>,
+  hooks?: SuiteHooks,
 ): Promise<SimulatedResult> {
   checkSimulatedOptions(options)
   is.callback()(body, 'the body of simulated(options, body)')
@@ -97,7 +98,7 @@ export function simulateVariants(
     // The body of a conformance suite is not the user's.
     const coverage = new AssertionCoverage(vary ? () => {} : body, Boolean(options.holds?.length))
     try {
-      const inline = new InlineScenario({ ...options, body, getParts, discoveries })
+      const inline = new InlineScenario({ ...options, body, getParts, discoveries, hooks })
       const campaign = new InlineCampaign(inline, files, options, coverage, outerProperty)
       return yield* jobChannel
         ? serveRuns(jobChannel, campaign.earlyRuns)

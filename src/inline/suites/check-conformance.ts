@@ -29,7 +29,10 @@ import {
   problemNames,
   toleratesCrashes,
 } from './adapter.ts'
+import { checkKeyValueAdapter, type KeyValueAdapter } from './key-value/adapter.ts'
+import { checkKeyValue } from './key-value/key-value-suite.ts'
 import { createViolation } from './model.ts'
+import { hasOrderedLinks, scaleProfile } from './profile-settings.ts'
 import { Replicas, type RequestKind } from './replicas.ts'
 
 /** The settings of one variant. Times are in µs. */
@@ -58,9 +61,6 @@ type Operation = { readonly after: Micros; readonly at: string } & (
 /** How often each replica is read while faults last. */
 const pollCount = 40
 
-/** The profiles with turns follow the protocol's elections, so their lengths in timeouts are fixed. */
-const turnTimeouts = { outage: 5, faults: 30 }
-
 const unreadFollowers: Diagnostic = {
   code: 'not-explored',
   subject: 'followers',
@@ -68,6 +68,24 @@ const unreadFollowers: Diagnostic = {
     "the followers refuse reads, so only the leaders' logs were checked. To check all logs, let read return what each replica has applied.",
 }
 
+/**
+ * Tests a replicated key-value store, as async code or as a program. The suite finds the leader,
+ * injects faults, and checks all results against the adapter's `consistency`. By default it runs 50
+ * seeds with three servers, and waits 30 s or more for progress. It reports like `simulated`.
+ * @throws UsageError for an invalid adapter or option.
+ * @example
+ * test('the store is linearizable', () =>
+ *   checkConformance('key-value', {
+ *     start: (node, { peers }) => new RaftStore(node, peers),
+ *     put: (store, key, value) => store.put(key, value),
+ *     get: (store, key) => store.get(key),
+ *   }))
+ */
+export function checkConformance<Server = string>(
+  problem: 'key-value',
+  adapter: KeyValueAdapter<Server>,
+  options?: ConformanceOptions,
+): Promise<SimulatedResult>
 /**
  * Tests a library, as async code or as a program, against the promises of a problem: `'sync'` for
  * sync and CRDT libraries, `'replicated-log'` or `'consensus'`. Seeds vary the faults, the number of
@@ -84,13 +102,20 @@ const unreadFollowers: Diagnostic = {
 export function checkConformance<Value = string>(
   problem: ProblemName,
   adapter: Adapter<Value>,
+  options?: ConformanceOptions,
+): Promise<SimulatedResult>
+export function checkConformance(
+  problem: ProblemName | 'key-value',
+  adapter: unknown,
   options: ConformanceOptions = {},
 ): Promise<SimulatedResult> {
   is.ensure(
     (problem as string) !== 'atomic-commit',
     "checkConformance() has no suite for atomic commit, whose checks need the participants' votes and locks. Use atomicCommitSuite on handler nodes, or state your own checks in simulated().",
   )
-  is.oneOf(problemNames)(problem, 'the problem of checkConformance()')
+  is.oneOf([...problemNames, 'key-value'])(problem, 'the problem of checkConformance()')
+  if (problem === 'key-value')
+    return checkKeyValue(checkKeyValueAdapter(adapter), checkOptions(options, 'checkConformance()'))
   const checked = checkAdapter(problem, adapter)
   const isSync = problem === 'sync'
   const {
@@ -115,13 +140,10 @@ export function checkConformance<Value = string>(
   const profiles = listProfiles(tolerates, !isSync).reverse()
   // These suites run fewer seeds, and only this profile shows that a quorum is too large.
   if (!isSync) profiles.push('minority-down', 'minority-down')
-  const isOrdered = [network, ...Object.values(network?.links ?? {})].some(
-    (link) => link?.order === 'fifo',
-  )
   const turnProfiles = listGuidedProfiles(tolerates, true, problem === 'replicated-log')
     .filter(hasTurns)
     // It holds heartbeats back, so that other messages overtake them.
-    .filter((profile) => !(isOrdered && profile === 'comebacks'))
+    .filter((profile) => !(hasOrderedLinks(network) && profile === 'comebacks'))
   const { faults = profiles, outage = [5, 1, 20], delay = [0, 0.05, 0.3] } = swarm ?? {}
   is.list(is.oneOf([...new Set([...profiles, ...turnProfiles])]))(
     faults,
@@ -130,13 +152,7 @@ export function checkConformance<Value = string>(
 
   const getVariant = (parameters: Parameters): Variant => {
     const profile = parameters.faults as FaultProfile
-    const outageMax = Math.ceil(
-      (hasTurns(profile) ? turnTimeouts.outage : Number(parameters.outage)) * timeout,
-    )
-    const stableAt = Math.max(
-      (hasTurns(profile) ? turnTimeouts.faults : 20) * timeout,
-      3 * outageMax,
-    )
+    const { outageMax, faultUnit, stableAt } = scaleProfile(parameters, timeout)
     const hasLateMessages =
       tolerates.delays !== false && ['late', 'sequences', 'all'].includes(profile)
     return {
@@ -144,7 +160,7 @@ export function checkConformance<Value = string>(
       nodes: nameServers(Number(parameters.servers)),
       profile,
       delayMax: Number(parameters.delay) * timeout,
-      faultUnit: Math.ceil(outageMax / 5),
+      faultUnit,
       stableAt,
       settledAt: stableAt + (hasLateMessages ? 2 * outageMax : 0),
       pollInterval: Math.ceil(stableAt / pollCount),

@@ -323,6 +323,7 @@ function createDriverControl(components: RunComponents, plan: Plan): DriverContr
     onStateChange(listener) {
       observer.driverListener = listener
     },
+    onSend: (listener) => components.transmission.setSendListener(listener),
     complete: () => checker.complete(),
   }
 }

@@ -5,6 +5,7 @@ import type { FaultLog } from '../faults/fault-log.ts'
 import type { MessageDelays } from '../faults/message-delays.ts'
 import type { ConditionMethod } from '../properties/violation.ts'
 import type { Plan } from '../scenario/plan.ts'
+import type { SendListener } from '../transport/transmission.ts'
 
 /** The error of a function that the driver evaluates between events. */
 export interface ConditionFailure {
@@ -42,6 +43,8 @@ export interface DriverControl {
   setTimer(at: Micros, onTimer: () => void): void
   /** Calls `listener` whenever a node has handled an event, crashed or started. */
   onStateChange(listener: StateListener): void
+  /** Calls `listener` for each message that leaves a node, in place of any earlier listener. */
+  onSend(listener: SendListener): void
   /** Ends the run after the current event. It counts as complete, not as cut short. */
   complete(): void
 }

@@ -1,0 +1,70 @@
+import type { NodeSpec } from '../../../simulator/node/definition.ts'
+import * as is from '../../../simulator/options/checks.ts'
+import type { Adapter } from '../adapter.ts'
+
+/** Connects a replicated store to `checkConformance('key-value', …)`. Requests may be async. */
+export interface KeyValueAdapter<Server = string> extends Pick<Adapter<Server>, 'start'> {
+  /**
+   * Instead of `start`: returns the `program()` of the server `self`, which is one of `nodes`. The
+   * other functions then run on a client, and get a server's host name.
+   */
+  readonly program?: (context: {
+    readonly nodes: readonly string[]
+    readonly self: string
+  }) => NodeSpec
+  /** A further node, named `server`, such as a router or a registry. It never crashes. */
+  readonly server?: NonNullable<Adapter['server']>
+  /**
+   * Writes a value. Returning acknowledges it. Throwing, returning `false` or never settling leaves
+   * the outcome open, as a refusal such as "not the leader" must.
+   */
+  readonly put: (server: Server, key: string, value: string) => unknown
+  /** Returns the value, or `null` or `undefined` for a missing key. Throws if the server refuses. */
+  readonly get: (server: Server, key: string) => unknown
+  /**
+   * Compare-and-set: returns `true` if it has replaced `from` with `to`, and `false` if the key had
+   * another value. Throws if the server refuses.
+   */
+  readonly cas?: (server: Server, key: string, from: string, to: string) => unknown
+  /**
+   * Runs on a client before the first write and the first fault, for example to announce the
+   * members. It is called again if it throws.
+   */
+  readonly setup?: (hosts: readonly string[]) => unknown
+  /**
+   * What the store promises. `'eventual'`: acknowledged writes survive, and the servers end up
+   * agreeing. `'read-after-write'`: also, an acknowledged key never reads as missing.
+   * `'linearizable'`: the store behaves like a single copy.
+   * @defaultValue `'linearizable'`
+   */
+  readonly consistency?: 'linearizable' | 'read-after-write' | 'eventual'
+}
+
+export type Consistency = NonNullable<KeyValueAdapter['consistency']>
+
+const checkFields = is.options<KeyValueAdapter<unknown>>(
+  {
+    start: is.callback(),
+    program: is.callback(),
+    // `sim.node` checks it.
+    server: is.anything,
+    put: is.callback(),
+    get: is.callback(),
+    cas: is.callback(),
+    setup: is.callback(),
+    consistency: is.oneOf(['linearizable', 'read-after-write', 'eventual']),
+  },
+  ['put', 'get'],
+  { set: 'put', write: 'put', submit: 'put', read: 'get', compareAndSet: 'cas', router: 'server' },
+)
+
+/** @throws UsageError if the adapter is invalid. */
+export function checkKeyValueAdapter(adapter: unknown): KeyValueAdapter<unknown> {
+  const where = "the adapter of checkConformance('key-value')"
+  const checked = checkFields(adapter, where)
+  is.ensure(
+    (checked.start === undefined) !== (checked.program === undefined),
+    `Expected ${where} to have either start or program.`,
+  )
+  return checked
+}

@@ -1,0 +1,163 @@
+import { listCrashTargets, type Tolerance } from '../../../conformance/fault-profiles.ts'
+import { without } from '../../../problems/node-lists.ts'
+import { delayMessages } from '../../../simulator/faults/delay.ts'
+import {
+  clog,
+  crash,
+  degrade,
+  type Fault,
+  heal,
+  partition,
+  partitionOneWay,
+  pause,
+  resume,
+  type TimedFault,
+} from '../../../simulator/faults/fault.ts'
+import { sortByTime } from '../../../simulator/faults/generator.ts'
+import { kill } from '../../../simulator/faults/operational-faults.ts'
+import { getDuration } from '../../../simulator/faults/traits.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import { uniform } from '../../../simulator/network/latency.ts'
+import type { DriverControl } from '../../../simulator/simulation/loop/driver-control.ts'
+import type { SimulatedEnvironment } from '../../../simulator/simulation/loop/simulated-environment.ts'
+import type { Client } from './client.ts'
+import type { RunSettings } from './settings.ts'
+import { type LinkStep, type NodeStep, type Role, toMicros } from './steps.ts'
+
+const toleranceByLinkStep: Readonly<Record<LinkStep['type'], keyof Tolerance>> = {
+  partition: 'partitions',
+  drop: 'partitions',
+  hold: 'delays',
+  delay: 'delays',
+}
+
+/** Slow links between the servers let a client's request overtake their messages. */
+const slowLatencyFactors = [8, 12] as const
+
+/**
+ * The roles of the servers in one run, and the faults that its steps inject. A fault that is not
+ * tolerated is skipped here, so that this also holds for the steps of a saved failure.
+ */
+export class Cluster {
+  readonly control: DriverControl
+  /** When the last server that a step has stopped restarts, in µs. */
+  private restartedAt: Micros = 0
+  private linksFaultyUntil: Micros = 0
+  private readonly client: Client
+  private readonly settings: RunSettings
+  private readonly paused = new Set<string>()
+  private readonly injected: TimedFault[] = []
+  private roles!: Readonly<Record<Role, readonly string[]>>
+
+  constructor(client: Client, settings: RunSettings) {
+    this.client = client
+    this.settings = settings
+    this.control = (client.node.instance.environment as SimulatedEnvironment).control!
+    this.assignRoles(settings.nodes[0]!, 0)
+  }
+
+  assignRoles(leader: string, rotation: number): void {
+    const followers = without(this.settings.nodes, leader)
+    const selectHalf = (half: number) =>
+      followers.filter((_, index) => (index + rotation) % 2 === half)
+    this.roles = { leader: [leader], first: selectHalf(0), second: selectHalf(1) }
+  }
+
+  select(roles: readonly Role[]): string[] {
+    return this.settings.nodes.filter((name) =>
+      roles.some((role) => this.roles[role].includes(name)),
+    )
+  }
+
+  /** Leaves out the servers with a permanent fault. */
+  listHealthy(): string[] {
+    const faulty = this.control.instances.filter(({ isHealthy }) => !isHealthy)
+    return this.settings.nodes.filter((name) => !faulty.some(({ id }) => id === name))
+  }
+
+  /** Lists the faults so far, and the steps that ended some. */
+  listFaults(): TimedFault[] {
+    const own = new Set(this.injected.map(({ fault }) => fault))
+    const others = this.control.faultLog.entries.filter(({ fault }) => !own.has(fault))
+    return sortByTime([...others, ...this.injected])
+  }
+
+  async disturbLinks(step: LinkStep): Promise<void> {
+    const { tolerates, timeout, adapter } = this.settings
+    const [from, to] = [this.select(step.from), this.select(step.to)]
+    if (tolerates[toleranceByLinkStep[step.type]] === false) return
+    if (from.length === 0 || to.length === 0) return
+    // A router stays with the larger side. The servers behind it may have no other link.
+    if (adapter.server !== undefined) (from.length > to.length ? from : to).push('server')
+    const duration = this.toDuration(step)
+    const create = {
+      partition: () => partition([from, to], duration),
+      drop: () => partitionOneWay(from, to, duration),
+      hold: () => clog(from, to, duration),
+      delay: () => delayMessages({ from, to, by: toMicros(step.by!, timeout), ...duration }),
+    }
+    await this.injectLinkFault(create[step.type]())
+  }
+
+  async slowLinks(): Promise<void> {
+    const { nodes, latencyMin, tolerates } = this.settings
+    const [min, max] = slowLatencyFactors
+    const latency = uniform(min * latencyMin, max * latencyMin)
+    if (tolerates.delays !== false)
+      await this.injectLinkFault(degrade({ latency }, { from: nodes, to: nodes }))
+  }
+
+  async healLinks(): Promise<void> {
+    if (this.linksFaultyUntil > this.client.now) await this.inject([heal()])
+    this.linksFaultyUntil = 0
+  }
+
+  async disturbNodes(step: NodeStep): Promise<void> {
+    const { nodes, tolerates } = this.settings
+    const selected = this.select(step.nodes)
+    const duration = this.toDuration(step)
+    if (step.type === 'resume') await this.resume(selected)
+    else if (step.type === 'pause') {
+      if (tolerates.pauses === false) return
+      if (duration.lasts === undefined) for (const name of selected) this.paused.add(name)
+      await this.inject(selected.map((name) => pause(name, duration)))
+    } else if (tolerates.crashes) {
+      const stop = step.type === 'crash' && tolerates.powerLoss !== false ? crash : kill
+      const victims = listCrashTargets(nodes, tolerates).filter((name) => selected.includes(name))
+      this.restartedAt = Math.max(this.restartedAt, this.client.now + duration.lasts!)
+      await this.inject(victims.map((name) => stop(name, duration)))
+    }
+  }
+
+  async endFaults(): Promise<void> {
+    await this.healLinks()
+    await this.resume(this.settings.nodes)
+    if (this.restartedAt > this.client.now)
+      await this.client.sleep(this.restartedAt - this.client.now)
+  }
+
+  private resume(servers: readonly string[]): Promise<void> {
+    return this.inject(
+      servers.filter((name) => this.paused.delete(name)).map((name) => resume(name)),
+    )
+  }
+
+  private toDuration({ lasts }: LinkStep | NodeStep): { lasts?: Micros } {
+    return lasts === undefined ? {} : { lasts: toMicros(lasts, this.settings.timeout) }
+  }
+
+  private injectLinkFault(fault: Fault): Promise<void> {
+    const end = this.client.now + (getDuration(fault) ?? Infinity)
+    this.linksFaultyUntil = Math.max(this.linksFaultyUntil, end)
+    return this.inject([fault])
+  }
+
+  /** Resolves once the faults have taken effect. */
+  private async inject(faults: readonly Fault[]): Promise<void> {
+    for (const fault of faults) {
+      this.injected.push({ at: this.client.now, fault })
+      this.control.inject(fault)
+    }
+    if (faults.length > 0) await this.client.sleep(0)
+  }
+}

@@ -1,0 +1,74 @@
+// The sentences with which the report of a store's failure opens.
+
+import { formatRoundedTime, joinPhrases } from '../../../explore/explain/event-text.ts'
+import { sortBy } from '../../../simulator/data/collections.ts'
+import { describeFault } from '../../../simulator/faults/describe.ts'
+import type { Fault, TimedFault } from '../../../simulator/faults/fault.ts'
+import { getDuration } from '../../../simulator/faults/traits.ts'
+import { formatTime } from '../../../simulator/kernel/time.ts'
+import type { Finding } from './consistency.ts'
+import { describeRequest } from './request.ts'
+
+const linesMax = 12
+
+const refusalAdvice =
+  'If a server refused one of these requests, make the adapter throw. If the store promises less, set consistency in the adapter.'
+const powerLossAdvice =
+  'A power loss may drop writes that were not synced. To only kill processes, set tolerates: { crashes: true, powerLoss: false }.'
+
+export function describeFinding(finding: Finding, faults: readonly TimedFault[]): string {
+  const { summary, requests, advice = faults.length === 0 && refusalAdvice } = finding
+  const faultLines = faults.map(
+    ({ at, fault }) => `At ${formatRoundedTime(at)}, ${describeEffect(fault)}.`,
+  )
+  return [
+    ...formatList(
+      summary,
+      sortBy(requests, ({ invoked }) => invoked.position).map(describeRequest),
+    ),
+    ...(faults.length > 0 ? formatList('The faults', faultLines) : []),
+    advice,
+    faults.some(({ fault }) => fault.type === 'crash' && fault.lasts) && powerLossAdvice,
+  ]
+    .filter(Boolean)
+    .join('\n')
+}
+
+function formatList(heading: string, lines: readonly string[]): string[] {
+  if (lines.length === 0) return [`${heading}.`]
+  const omitted = lines.length > linesMax ? [`… ${lines.length - linesMax} earlier`] : []
+  return [`${heading}:`, ...[...omitted, ...lines.slice(-linesMax)].map((line) => `  ${line}`)]
+}
+
+function describeEffect(fault: Fault): string {
+  const lasts = getDuration(fault)
+  const duration = lasts === undefined ? '' : ` for ${formatTime(lasts)}`
+  if (fault.type === 'crash' || fault.type === 'kill') {
+    const stop = `${fault.node} ${fault.type === 'kill' ? 'is killed' : 'loses power'}`
+    if (lasts === undefined) return stop
+    return `${stop}, and restarts ${lasts <= 1 ? 'at once' : `${formatTime(lasts)} later`}`
+  }
+  if (fault.type === 'pause') return `${fault.node} is paused${duration}`
+  if (fault.type === 'resume') return `${fault.node} resumes`
+  if (fault.type === 'heal') return 'the network heals'
+  if (fault.type === 'clog') return `${describeMessages(fault)} are held back${duration}`
+  if (fault.type === 'delay' && !(fault.message || fault.count || fault.duplicate))
+    return `${describeMessages(fault)} start to take ${formatTime(fault.by)} longer${duration && `,${duration}`}`
+  if (fault.type === 'partition' && fault.cut.shape === 'oneWay')
+    return `${describeMessages(fault.cut)} are dropped${duration}`
+  if (fault.type === 'partition' && fault.cut.shape === 'groups')
+    return `a partition separates ${fault.cut.groups.map((group) => joinPhrases(group)).join(' from ')}${duration}`
+  if (fault.type === 'degrade') return `the network degrades (${describeFault(fault)})`
+  if (fault.type === 'clockDrift') return `the ${describeFault(fault)}`
+  return `this fault is injected: ${describeFault(fault)}`
+}
+
+function describeMessages({
+  from,
+  to,
+}: {
+  from?: readonly string[]
+  to?: readonly string[]
+}): string {
+  return `messages${from ? ` from ${joinPhrases(from)}` : ''}${to ? ` to ${joinPhrases(to)}` : ''}`
+}

@@ -1,0 +1,225 @@
+// The conformance suite for replicated key-value stores. Seeds take turns: first each episode, whose
+// faults are steps of the workload, and then each fault profile, with a stream of requests.
+
+import {
+  createFaults,
+  type FaultProfile,
+  listGuidedProfiles,
+  listProfiles,
+  type Tolerance,
+} from '../../../conformance/fault-profiles.ts'
+import { postponeFaults } from '../../../conformance/fault-sources.ts'
+import { nameServers } from '../../../conformance/suite.ts'
+import { getOrCreate } from '../../../simulator/data/collections.ts'
+import type { Random } from '../../../simulator/kernel/random.ts'
+import { ms, seconds } from '../../../simulator/kernel/time.ts'
+import { uniform } from '../../../simulator/network/latency.ts'
+import type { NodeSpec } from '../../../simulator/node/definition.ts'
+import * as is from '../../../simulator/options/checks.ts'
+import type { Parameters } from '../../../simulator/simulation/scenario/scenario.ts'
+import { reportDiagnostics } from '../../../testing/report-diagnostics.ts'
+import type { SimulatedResult } from '../../inline-campaign.ts'
+import type { InlineParts } from '../../inline-scenario.ts'
+import { simulateVariants } from '../../simulated.ts'
+import { type ConformanceOptions, toleratesCrashes } from '../adapter.ts'
+import { hasOrderedLinks, scaleProfile } from '../profile-settings.ts'
+import type { KeyValueAdapter } from './adapter.ts'
+import {
+  connectionTimeouts,
+  drawEpisodes,
+  drawRequests,
+  isEpisode,
+  listEpisodes,
+} from './episodes.ts'
+import { describePass, listPassWarnings } from './pass-report.ts'
+import type { RunSettings } from './settings.ts'
+import { describeStep, type Step } from './steps.ts'
+import { StoreRun } from './store-run.ts'
+
+/** Of each so many seeds, the first ones run episodes, and the rest profiles. */
+const roundLength = 50
+const episodeSeedsPerRound = 36
+
+/** The first seeds run their episode alone, which is quickest. Later ones add random episodes. */
+const episodesPerRunMax = 3
+
+/** The time for the adapter's `setup`, in timeouts: a multiple of the period of `split-votes`. */
+const setupTimeouts = 12
+
+/** Stores reconnect and repair at intervals of some seconds, whatever their election timeout. */
+const defaultDeadlineMin = seconds(30)
+
+/** Every wait of a run has its own limit, so the run's limit only needs to exceed their sum. */
+const deadlinesPerRunMax = 10_000
+
+export function checkKeyValue(
+  declared: KeyValueAdapter<unknown>,
+  options: ConformanceOptions,
+): Promise<SimulatedResult> {
+  const {
+    timeout = ms(300),
+    deadline = Math.max(defaultDeadlineMin, 20 * timeout),
+    servers = [3],
+    seeds = roundLength,
+    tolerates: _,
+    swarm,
+    network,
+    ...shared
+  } = options
+  const { consistency = 'linearizable' } = declared
+  const adapter = prepareAdapter(declared, consistency === 'linearizable')
+  const tolerates = completeTolerance(options, consistency === 'linearizable')
+  const allowed = [...listEpisodes(tolerates), ...listStoreProfiles(tolerates)]
+  const {
+    faults = allowed,
+    outage = [5, 2],
+    delay = adapter.start ? [0, 0.05, 0.3] : [0],
+  } = swarm ?? {}
+  is.list(is.oneOf([...new Set(allowed), 'none']))(faults, 'swarm.faults of checkConformance()')
+  // A store with a long election timeout may still give each call to a peer little time.
+  const latencyMin = Math.min(ms(2), Math.round(timeout / 300))
+  const suite = {
+    adapter,
+    consistency,
+    tolerates,
+    timeout,
+    latencyMin,
+    adapterStatus: { hasWorked: false },
+  }
+
+  const getSettings = (parameters: Parameters): RunSettings => {
+    const start = adapter.setup ? setupTimeouts * timeout : 0
+    const length = scaleProfile(parameters, timeout).stableAt
+    const faultPeriod = isEpisode(String(parameters.faults)) ? null : { start, end: start + length }
+    return {
+      ...suite,
+      nodes: nameServers(Number(parameters.servers)),
+      delayMax: Number(parameters.delay) * timeout,
+      faultPeriod,
+      // With exponential backoff, a retry can be as far away as the first fault.
+      deadline: deadline + (faultPeriod ? length : 0),
+    }
+  }
+  const drawSteps = (random: Random, parameters: Parameters): Step[] => {
+    const { nodes, faultPeriod } = getSettings(parameters)
+    const name = String(parameters.faults)
+    if (isEpisode(name)) {
+      const further = Array.from({ length: Number(parameters.episodes) - 1 }, () =>
+        random.pick(faults.filter(isEpisode)),
+      )
+      return drawEpisodes(random, [name, ...further], nodes.length, tolerates)
+    }
+    const requests = drawRequests(random, faultPeriod!.start / timeout, faultPeriod!.end / timeout)
+    return name === 'none' ? [{ type: 'check-adapter' }, ...requests] : requests
+  }
+  const connectionTimeout = connectionTimeouts * timeout
+  const connections = {
+    timeout: connectionTimeout,
+    keepAlive: connectionTimeout,
+    socketKeepAlive: true,
+    ...network?.connections,
+  }
+  const reportPass = (result: SimulatedResult) => {
+    if (result.failed > 0) return result
+    console.log(describePass(result, suite, allowed))
+    if (result.length > 1) reportDiagnostics(shared, listPassWarnings(result, suite))
+    return result
+  }
+  return simulateVariants(
+    {
+      ...shared,
+      seeds,
+      swarm: { faults, episodes: [episodesPerRunMax], servers, outage, delay },
+      unboundedOutages: true,
+      network: { latency: uniform(latencyMin, 3 * latencyMin), ...network, connections },
+      operations: (random, parameters) =>
+        drawSteps(random, parameters).map((step) =>
+          step.type === 'cas' && !adapter.cas ? { ...step, type: 'put' } : step,
+        ),
+    },
+    (sim) => new StoreRun(sim, getSettings(sim.parameters)).run(),
+    (parameters) => createParts(getSettings(parameters), parameters),
+    {
+      fixParameters: (seed) => (/^[1-9]\d*$/.test(seed) ? selectTurn(faults, Number(seed)) : {}),
+      describeOperation: (step) => describeStep(step as Step, timeout),
+    },
+  ).then(reportPass)
+}
+
+/** Only linearizability says what `cas` must return. Each program is compiled once for all variants. */
+function prepareAdapter(
+  { cas, program, ...rest }: KeyValueAdapter<unknown>,
+  isLinearizable: boolean,
+): KeyValueAdapter<unknown> {
+  const specs = new Map<string, NodeSpec>()
+  return {
+    ...rest,
+    ...(cas && isLinearizable && { cas }),
+    ...(program && {
+      program: ({ nodes, self }) =>
+        getOrCreate(specs, `${self} of ${nodes.length}`, () =>
+          program({ nodes: [...nodes], self }),
+        ),
+    }),
+  }
+}
+
+function completeTolerance(
+  { tolerates: declared = {}, network }: ConformanceOptions,
+  isLinearizable: boolean,
+): Tolerance {
+  return {
+    ...declared,
+    crashes: toleratesCrashes(declared),
+    // Where the last writer wins by the wall clock, a slow clock loses writes by design.
+    clockDrift: declared.clockDrift ?? isLinearizable,
+    // Other messages overtake a late one, even on an ordered link.
+    delays: declared.delays ?? !hasOrderedLinks(network),
+    // A store with a fixed primary, or with one copy of each key, is safe without failover.
+    permanent: declared.permanent ?? [],
+  }
+}
+
+/** Lists the profiles, with the most varied first. */
+function listStoreProfiles(tolerates: Tolerance): FaultProfile[] {
+  const { permanent = [] } = tolerates
+  const profiles = new Set(listProfiles(tolerates, permanent.includes('crash')).reverse())
+  profiles.delete('none')
+  for (const profile of listGuidedProfiles(tolerates, true, true)) profiles.add(profile)
+  return [...profiles]
+}
+
+/** Returns the episode or profile whose turn it is at a seed, from 1. */
+function selectTurn(faults: readonly string[], seed: number): Parameters {
+  const episodes = faults.filter(isEpisode)
+  const profiles = faults.filter((name) => !isEpisode(name))
+  const index = (seed - 1) % roundLength
+  const profileIndex = episodes.length === 0 ? index : index - episodeSeedsPerRound
+  if (profileIndex >= 0 && profiles.length > 0)
+    return { faults: profiles[profileIndex % profiles.length]!, episodes: 0 }
+  const repetition = Math.floor(index / episodes.length)
+  return {
+    faults: episodes[index % episodes.length]!,
+    episodes: Math.min(1 + repetition, episodesPerRunMax),
+  }
+}
+
+function createParts(settings: RunSettings, parameters: Parameters): Partial<InlineParts> {
+  const { nodes, tolerates, timeout, deadline, faultPeriod } = settings
+  const until = deadlinesPerRunMax * Math.max(deadline, timeout)
+  if (faultPeriod === null) return { until }
+  const profile = parameters.faults as FaultProfile
+  const sources = createFaults(profile, {
+    targets: nodes,
+    timeout: scaleProfile(parameters, timeout).faultUnit,
+    stableAt: faultPeriod.end,
+    tolerates,
+    survivesMinority: true,
+    isRealCode: true,
+  })
+  return {
+    until,
+    faults: postponeFaults(sources, faultPeriod.start),
+    ...(profile !== 'minority-down' && { healAt: faultPeriod.end }),
+  }
+}

@@ -1,0 +1,90 @@
+// What a pass of the key-value suite has tried and left out.
+
+import type { Tolerance } from '../../../conformance/fault-profiles.ts'
+import { joinPhrases } from '../../../explore/explain/event-text.ts'
+import { sumBy } from '../../../simulator/data/collections.ts'
+import type { Diagnostic } from '../../../simulator/kernel/diagnostics.ts'
+import { pluralize } from '../../../simulator/kernel/number-format.ts'
+import { formatTime } from '../../../simulator/kernel/time.ts'
+import type { Run } from '../../../simulator/simulation/simulation.ts'
+import type { RunSettings } from './settings.ts'
+
+/** The labels under which a run counts what it has seen. */
+export const runNotes = {
+  takeover: 'a follower acknowledges a write',
+  noTakeover: 'no follower acknowledges a write',
+  peerMessages: 'the servers have exchanged messages',
+  timelyStart: 'the store has started in time',
+  slowStart: 'the store has started slowly',
+} as const
+
+type Suite = Pick<RunSettings, 'adapter' | 'consistency' | 'tolerates' | 'timeout'>
+
+const faultNames: Readonly<Record<keyof Tolerance, string>> = {
+  crashes: 'crashes',
+  majorityCrashes: 'crashes of a majority',
+  powerLoss: 'power loss',
+  permanent: 'servers that stay down',
+  partitions: 'partitions',
+  loss: 'lost messages',
+  duplicates: 'duplicate messages',
+  delays: 'late messages',
+  pauses: 'pauses',
+  clockDrift: 'clock drift',
+}
+
+/** @param faults The episodes and profiles that `tolerates` allows. */
+export function describePass(
+  runs: readonly Run[],
+  suite: Suite,
+  faults: readonly string[],
+): string {
+  const { adapter, consistency, tolerates } = suite
+  const listDrawn = (name: string) => [
+    ...new Set(runs.map(({ plan }) => String(plan.parameters![name]))),
+  ]
+  const isOff = (kind: keyof Tolerance) =>
+    kind === 'permanent' ? !tolerates.permanent?.includes('crash') : tolerates[kind] === false
+  const drawn = listDrawn('faults')
+  const undrawn = [...new Set(faults)].filter((name) => !drawn.includes(name))
+  const omissions = [
+    ...(Object.keys(faultNames) as (keyof Tolerance)[])
+      .filter(isOff)
+      .map((kind) => `${faultNames[kind]} (tolerates.${kind})`),
+    ...(adapter.cas ? [] : ['cas']),
+    'other cluster sizes (servers)',
+    'deletions',
+    'membership changes',
+  ]
+  const answered = sumBy(
+    runs,
+    ({ history }) => history.filter(({ outcome }) => outcome === 'ok').length,
+  )
+  return [
+    `The store passes as '${consistency}': ${pluralize(runs.length, 'seed')} with ${joinPhrases(listDrawn('servers').sort())} servers, ${pluralize(answered, 'successful request')}.`,
+    `Not tried: ${joinPhrases(omissions)}.`,
+    ...(undrawn.length > 0 ? [`No seed was spent on: ${undrawn.join(', ')}.`] : []),
+  ].join('\n')
+}
+
+/** Lists the signs that the faults have missed the store. */
+export function listPassWarnings(runs: readonly Run[], { timeout }: Suite): Diagnostic[] {
+  const has = (label: string) => runs.some(({ stats }) => label in stats.notes)
+  const timeoutAdvice = `set the option timeout, now ${formatTime(timeout)}, to its longest election timeout`
+  const messages = {
+    replication:
+      !has(runNotes.peerMessages) &&
+      'no server sent data to another, so faults of the network between them tested nothing.',
+    takeover:
+      has(runNotes.noTakeover) &&
+      !has(runNotes.takeover) &&
+      `no other server acknowledged a write while the leader was cut off or paused, so no failover was tested. If the store has failover, ${timeoutAdvice}. To demand it, pass tolerates: { permanent: ['crash'] }.`,
+    timeout:
+      has(runNotes.slowStart) &&
+      !has(runNotes.timelyStart) &&
+      `the store always took many timeouts to accept its first write, so the faults may have been too short for it. If so, ${timeoutAdvice}.`,
+  }
+  return Object.entries(messages).flatMap(([subject, message]): Diagnostic[] =>
+    message ? [{ code: 'not-exercised', subject, message }] : [],
+  )
+}

@@ -1,0 +1,23 @@
+import type { Tolerance } from '../../../conformance/fault-profiles.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { Consistency, KeyValueAdapter } from './adapter.ts'
+
+/** What one run of the key-value suite needs to know. Times are in µs. */
+export interface RunSettings {
+  readonly adapter: KeyValueAdapter<unknown>
+  readonly consistency: Consistency
+  readonly tolerates: Tolerance
+  readonly nodes: readonly string[]
+  readonly timeout: Micros
+  /** The longest wait for progress without faults. */
+  readonly deadline: Micros
+  readonly latencyMin: Micros
+  readonly delayMax: Micros
+  /** When the faults of a profile begin and end; `null` in a run of episodes. */
+  readonly faultPeriod: { readonly start: Micros; readonly end: Micros } | null
+  /**
+   * Shared by all runs. Once one has seen the adapter work, a store that does not start is a failure
+   * instead of a usage error. No run that passes depends on it.
+   */
+  readonly adapterStatus: { hasWorked: boolean }
+}

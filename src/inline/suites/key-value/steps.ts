@@ -1,0 +1,116 @@
+// The steps of a run of the key-value suite. They are the operations of its plan, so they shrink,
+// and saved failures store them: their fields are a format. Any sublist is a valid test, because
+// only the requests that were made are checked.
+
+import { joinPhrases } from '../../../explore/explain/event-text.ts'
+import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
+
+/**
+ * The leader is the server that acknowledged first in the latest `settle`. The others are divided
+ * into two groups, so each is a single server in a cluster of three.
+ */
+export type Role = 'leader' | 'first' | 'second'
+
+/** A new key, the one key that is often overwritten, or the key of the latest such write. */
+export type KeyChoice = 'fresh' | 'shared' | 'acknowledged' | 'attempted'
+
+export type RequestKind = 'put' | 'get' | 'cas'
+
+/** Durations are in timeouts. A fault without `lasts` ends at the next `heal` or `settle`. */
+export type Step =
+  | { readonly type: 'check-adapter' | 'heal' | 'slow' }
+  /** `rotation` varies the groups. */
+  | { readonly type: 'settle'; readonly rotation: number }
+  /** Does not wait for the replies. With `at`, it first waits until that time. */
+  | {
+      readonly type: RequestKind
+      readonly to: readonly Role[]
+      readonly key: KeyChoice
+      readonly at?: number
+    }
+  | { readonly type: 'write'; readonly to: Role; readonly key: KeyChoice }
+  | { readonly type: 'poll'; readonly to: readonly Role[]; readonly request: 'put' | 'get' }
+  | { readonly type: 'wait' | 'await-replies'; readonly lasts: number }
+  | { readonly type: 'await-message'; readonly from: Role; readonly to: Role }
+  | LinkStep
+  | NodeStep
+
+export interface LinkStep {
+  readonly type: 'partition' | 'drop' | 'hold' | 'delay'
+  readonly from: readonly Role[]
+  readonly to: readonly Role[]
+  readonly lasts?: number
+  /** For `delay`. */
+  readonly by?: number
+}
+
+export interface NodeStep {
+  readonly type: 'pause' | 'resume' | 'kill' | 'crash'
+  readonly nodes: readonly Role[]
+  readonly lasts?: number
+}
+
+export function toMicros(timeouts: number, timeout: Micros): Micros {
+  return Math.max(1, Math.ceil(timeouts * timeout))
+}
+
+const roleNames: Readonly<Record<Role, string>> = {
+  leader: 'the leader',
+  first: 'the first half of the followers',
+  second: 'the second half of the followers',
+}
+
+const keyNames: Readonly<Record<KeyChoice, string>> = {
+  fresh: 'a new key',
+  shared: 'the shared key',
+  acknowledged: 'the last acknowledged key',
+  attempted: 'the last written key',
+}
+
+function describeRoles(roles: readonly Role[]): string {
+  if (roles.includes('first') && roles.includes('second'))
+    return roles.includes('leader') ? 'all servers' : 'the followers'
+  return joinPhrases(roles.map((role) => roleNames[role]))
+}
+
+export function describeStep(step: Step, timeout: Micros): string {
+  const format = (timeouts: number) => formatTime(toMicros(timeouts, timeout))
+  const duration = 'lasts' in step && step.lasts ? ` for ${format(step.lasts)}` : ''
+  switch (step.type) {
+    case 'check-adapter':
+      return 'read a write back from all servers'
+    case 'heal':
+      return 'heal the network'
+    case 'slow':
+      return 'slow the network down'
+    case 'settle':
+      return 'end all faults, and find the leader with a write'
+    case 'put':
+    case 'get':
+    case 'cas':
+      return `${step.at ? `at ${format(step.at)}, ` : ''}send a ${step.type} of ${keyNames[step.key]} to ${describeRoles(step.to)}`
+    case 'write':
+      return `put ${keyNames[step.key]} through ${roleNames[step.to]}, and await the reply`
+    case 'poll':
+      return `repeat a ${step.request} at ${describeRoles(step.to)} until one succeeds`
+    case 'wait':
+      return `wait${duration}`
+    case 'await-replies':
+      return 'await the replies'
+    case 'await-message':
+      return `await a message from ${roleNames[step.from]} to ${roleNames[step.to]}`
+    case 'partition':
+      return `cut ${describeRoles(step.from)} off from ${describeRoles(step.to)}${duration}`
+    case 'drop':
+    case 'hold':
+    case 'delay':
+      return `${step.type} messages from ${describeRoles(step.from)} to ${describeRoles(step.to)}${duration}`
+    case 'pause':
+    case 'resume':
+    case 'kill':
+    case 'crash':
+      return `${step.type} ${describeRoles(step.nodes)}${duration}`
+    default:
+      return step satisfies never
+  }
+}

@@ -1,0 +1,205 @@
+import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
+import { createViolation } from '../model.ts'
+import { isProgrammingError } from '../replica-nodes.ts'
+import { type Client, describeError } from './client.ts'
+import type { Cluster } from './cluster.ts'
+import { checkConvergence, checkSafety, type Finding } from './consistency.ts'
+import { describeFinding } from './finding-text.ts'
+import { type Poll, poll } from './polling.ts'
+import { hasEnded, isAcknowledged, type Request } from './request.ts'
+import type { RunSettings } from './settings.ts'
+
+const timeAdvice = 'If the store needs longer, raise the option timeout or deadline.'
+
+/** A store may take this many times as long to recover as it took to start. */
+const recoveryFactor = 10
+
+/** What one run demands of the store and of its adapter. Each method throws if that is not met. */
+export class StoreChecks {
+  /** When the first write was acknowledged, in µs; 0 until then, and under a profile. */
+  startUpTime: Micros = 0
+  private readonly client: Client
+  private readonly cluster: Cluster
+  private readonly settings: RunSettings
+
+  constructor(client: Client, cluster: Cluster, settings: RunSettings) {
+    this.client = client
+    this.cluster = cluster
+    this.settings = settings
+    client.onReturn = ({ key }) => {
+      if (!client.isCheckingAdapter) this.requireSafety(key)
+    }
+  }
+
+  private get deadline(): Micros {
+    return Math.max(this.settings.deadline, recoveryFactor * this.startUpTime)
+  }
+
+  /** Calls the adapter's `setup` until it returns, or `isAbandoned`. */
+  async requireSetup(isAbandoned: () => boolean): Promise<void> {
+    const { client, deadline } = this
+    const { adapter, nodes, timeout } = this.settings
+    const setUp = async () => adapter.setup!([...nodes])
+    for (;;) {
+      const outcomes: PromiseSettledResult<unknown>[] = []
+      Promise.allSettled([setUp()]).then((settled) => {
+        outcomes.push(...settled)
+        client.notify()
+      })
+      await client.waitUntil(() => outcomes.length > 0, deadline)
+      const [outcome] = outcomes
+      if (outcome?.status === 'fulfilled' || isAbandoned()) return
+      if (client.now >= deadline || isProgrammingError(outcome?.reason)) {
+        const problem = outcome ? `fails with ${describeError(outcome.reason)}` : 'has not returned'
+        const text = `The adapter's setup ${problem} after ${formatTime(client.now)}.`
+        throw client.refuse([text, client.traffic.describeLastReply()], outcome?.reason)
+      }
+      await client.sleep(timeout)
+    }
+  }
+
+  /** Writes fresh keys until one is acknowledged, and returns that request. */
+  async requireWrite(): Promise<Request> {
+    const { client, settings } = this
+    const write = await this.poll((server) => client.send('put', server, client.chooseKey('fresh')))
+    if (write !== undefined) {
+      if (this.cluster.listFaults().length === 0 && settings.faultPeriod === null)
+        this.startUpTime ||= client.now
+      return write
+    }
+    const summary = 'No write is acknowledged'
+    if (client.requests.some(isAcknowledged)) throw this.createStall(summary)
+    throw this.createStartUpError(
+      summary,
+      'Check the port and the request in put, and that the servers know each other. If they call each other at localhost, pass network: { sharedLocalhost: true }.',
+    )
+  }
+
+  /** Tries each function of the adapter before any fault, so that its mistakes are not blamed on the store. */
+  async requireWorkingAdapter(): Promise<void> {
+    const { client, settings } = this
+    client.isCheckingAdapter = true
+    const write = await this.requireWrite()
+    const read = await this.poll(
+      (server) => client.send('get', server, write.key),
+      ({ result }) => result === write.value,
+    )
+    if (read === undefined)
+      throw this.createStartUpError(
+        'The first acknowledged write cannot be read',
+        'Check that get returns the value, and that put throws if the server refuses.',
+        write,
+      )
+    // Otherwise a lost write would look like a refusal.
+    if (!(await this.poll((server) => client.send('get', server, 'unwritten'))))
+      throw this.createStartUpError(
+        'No read of a missing key returns',
+        'For a missing key, get must return null, also if the server reports it as an error.',
+      )
+    const sendCas = (server: string) => client.send('cas', server, write.key)
+    if (settings.adapter.cas && !(await this.poll(sendCas)))
+      throw this.createStartUpError('No cas returns', 'Check the request in cas.')
+    await client.waitUntil(() => client.requests.every(hasEnded), settings.timeout)
+    settings.adapterStatus.hasWorked = true
+    client.isCheckingAdapter = false
+    for (const key of client.requestsByKey.keys()) this.requireSafety(key)
+  }
+
+  /** Once the faults have ended: the store accepts a write, and has kept the earlier ones. */
+  async requireRecovery(): Promise<void> {
+    const { client } = this
+    const { consistency, timeout } = this.settings
+    const isLinearizable = consistency === 'linearizable'
+    // Followers may learn of a commit only with the next write, so the last one is not read.
+    const owed = client.requests.filter(
+      (request) => isAcknowledged(request) || (isLinearizable && request.result),
+    )
+    const keys = new Set(owed.map(({ key }) => key))
+    let { server } = await this.requireWrite()
+    for (const key of keys) {
+      if (!isLinearizable) {
+        await this.requireConvergence(key)
+        continue
+      }
+      const first = client.send('get', server, key)
+      await client.waitUntil(() => hasEnded(first), timeout)
+      const read = first.returned
+        ? first
+        : await this.poll((other) => client.send('get', other, key))
+      if (read === undefined) throw this.createStall(`No read of "${key}" returns`)
+      server = read.server
+    }
+  }
+
+  /** A server that refuses reads, such as one that does not own the key, need not agree. */
+  private async requireConvergence(key: string): Promise<void> {
+    const { client, deadline } = this
+    const startedAt = client.now
+    for (let pause = this.settings.timeout; ; pause *= 1 + Math.random() / 2) {
+      const isLastRound = client.now - startedAt >= deadline
+      const sent = this.cluster.listHealthy().map((server) => client.send('get', server, key))
+      await client.waitUntil(() => sent.every(hasEnded), 4 * pause)
+      const reads = sent.filter(({ returned }) => returned)
+      if (reads.length > 0) {
+        const finding = checkConvergence(client.requestsByKey.get(key)!, reads)
+        if (finding === null) return
+        const summary = `${finding.summary}, after ${formatTime(deadline)} without faults`
+        if (isLastRound) throw this.createError({ ...finding, summary, advice: timeAdvice })
+      } else if (isLastRound) throw this.createStall(`No read of "${key}" returns`)
+      await client.sleep(pause)
+    }
+  }
+
+  private requireSafety(key: string): void {
+    const finding = checkSafety(this.settings.consistency, this.client.requestsByKey.get(key)!)
+    if (finding !== null) this.client.node.fail(this.createError(finding))
+  }
+
+  private poll(send: Poll['send'], isSuccess?: Poll['isSuccess']): Promise<Request | undefined> {
+    const { nodes: servers, timeout } = this.settings
+    return poll(this.client, {
+      servers,
+      timeout,
+      limit: this.deadline,
+      send,
+      ...(isSuccess && { isSuccess }),
+    })
+  }
+
+  private describeStall(summary: string): Finding {
+    const findLast = (name: string) =>
+      this.client.requests.findLast(({ server }) => server === name)
+    return {
+      property: 'clients make progress',
+      summary: `${summary} within ${formatTime(this.deadline)} without new faults. The last requests`,
+      requests: this.settings.nodes.flatMap((name) => findLast(name) ?? []),
+      advice: timeAdvice,
+    }
+  }
+
+  private createStall(summary: string): Error {
+    return this.createError(this.describeStall(summary))
+  }
+
+  /** The property differs from that of a later stall, so that shrinking keeps them apart. */
+  private createStartUpError(summary: string, advice: string, ...earlier: Request[]): Error {
+    const { client, settings } = this
+    const stall = this.describeStall(summary)
+    const finding = {
+      ...stall,
+      property: 'the store starts',
+      requests: [...earlier, ...stall.requests],
+    }
+    if (settings.adapterStatus.hasWorked || this.cluster.listFaults().length > 0)
+      return this.createError(finding)
+    const isQuoted = stall.requests.some(({ reply }) => reply !== undefined)
+    const lines = [!isQuoted && client.traffic.describeLastReply(), advice, timeAdvice]
+    return client.refuse([
+      describeFinding({ ...finding, advice: lines.filter(Boolean).join('\n') }, []),
+    ])
+  }
+
+  private createError(finding: Finding): Error {
+    return createViolation(finding.property, describeFinding(finding, this.cluster.listFaults()))
+  }
+}

@@ -1,0 +1,177 @@
+import { emitDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { Sim } from '../../sim-interface.ts'
+import { Client } from './client.ts'
+import { Cluster } from './cluster.ts'
+import { runNotes } from './pass-report.ts'
+import { poll } from './polling.ts'
+import { hasEnded } from './request.ts'
+import type { RunSettings } from './settings.ts'
+import { type Step, toMicros } from './steps.ts'
+import { StoreChecks } from './store-checks.ts'
+
+/** How long a step waits for another server to take over, in timeouts. */
+const takeoverTimeouts = { get: 2, put: 4 }
+
+/** A store that needs more timeouts for its first write probably has a longer timeout. */
+const startUpTimeoutsMax = 6
+
+/** The body of one run of the key-value suite, which executes the steps of its plan. */
+export class StoreRun {
+  private readonly sim: Sim
+  private readonly settings: RunSettings
+  private readonly client: Client
+  private readonly cluster: Cluster
+  private readonly checks: StoreChecks
+  /** The number of requests before the current episode. */
+  private episodeStart = 0
+
+  constructor(sim: Sim, settings: RunSettings) {
+    this.sim = sim
+    this.settings = settings
+    this.client = new Client(sim, settings)
+    this.cluster = new Cluster(this.client, settings)
+    this.checks = new StoreChecks(this.client, this.cluster, settings)
+    this.cluster.control.onSend((...send) => this.client.traffic.add(...send))
+  }
+
+  async run(): Promise<void> {
+    const { client, cluster, checks } = this
+    const { adapter, faultPeriod, timeout } = this.settings
+    await client.sleep(timeout)
+    if (adapter.setup === undefined || (await this.setUp())) {
+      for (const step of this.sim.operations as Step[]) await this.execute(step)
+      await cluster.endFaults()
+      await client.sleep(Math.max(timeout / 2, (faultPeriod?.end ?? 0) - client.now))
+      await checks.requireRecovery()
+    }
+    if (client.traffic.hasPeerMessages) this.note(runNotes.peerMessages)
+    if (checks.startUpTime > 0)
+      this.note(
+        checks.startUpTime > startUpTimeoutsMax * timeout
+          ? runNotes.slowStart
+          : runNotes.timelyStart,
+      )
+    client.close()
+  }
+
+  /**
+   * Returns false if a fault came first, as it may in a guided or a shrunk run. The members may then
+   * not know each other, which is no bug of the store.
+   */
+  private async setUp(): Promise<boolean> {
+    const { faultPeriod, timeout } = this.settings
+    // Searches give healthy machines such quirks from the start.
+    const findFault = () =>
+      this.cluster
+        .listFaults()
+        .find(({ fault }) => fault.type !== 'runtime' && fault.type !== 'disk')
+    await this.checks.requireSetup(() => findFault() !== undefined)
+    await this.client.sleep(timeout)
+    const early = findFault()
+    if (early !== undefined && early.at >= (faultPeriod?.start ?? Infinity))
+      emitDiagnostic({
+        code: 'not-checked',
+        subject: 'setup',
+        message:
+          'runs were skipped, because their faults began before setup had returned. Raise the option timeout.',
+      })
+    return early === undefined
+  }
+
+  private async execute(step: Step): Promise<void> {
+    const { client, cluster, checks } = this
+    switch (step.type) {
+      case 'check-adapter':
+        return checks.requireWorkingAdapter()
+      case 'settle':
+        return this.settle(step.rotation)
+      case 'put':
+      case 'get':
+      case 'cas':
+        if (step.at !== undefined) await client.sleep(this.scale(step.at) - client.now)
+        for (const server of cluster.select(step.to))
+          client.send(step.type, server, client.chooseKey(step.key))
+        return
+      case 'write': {
+        const [server] = cluster.select([step.to])
+        if (server === undefined) return
+        const request = client.send('put', server, client.chooseKey(step.key))
+        return client.waitUntil(() => hasEnded(request), this.scale(1))
+      }
+      case 'poll':
+        return this.awaitTakeover(cluster.select(step.to), step.request)
+      case 'wait':
+        return client.sleep(this.scale(step.lasts))
+      case 'await-replies': {
+        const requests = client.requests.slice(this.episodeStart)
+        return client.waitUntil(() => requests.every(hasEnded), this.scale(step.lasts))
+      }
+      case 'await-message':
+        return this.awaitMessage(cluster.select([step.from]), cluster.select([step.to]))
+      case 'heal':
+        return cluster.healLinks()
+      case 'slow':
+        return cluster.slowLinks()
+      case 'partition':
+      case 'drop':
+      case 'hold':
+      case 'delay':
+        return cluster.disturbLinks(step)
+      case 'pause':
+      case 'resume':
+      case 'kill':
+      case 'crash':
+        return cluster.disturbNodes(step)
+      default:
+        return step satisfies never
+    }
+  }
+
+  private async settle(rotation: number): Promise<void> {
+    const { client, cluster } = this
+    await cluster.endFaults()
+    if (client.requests.length > 0) await client.sleep(this.scale(0.5))
+    const { server } = await this.checks.requireWrite()
+    cluster.assignRoles(server, rotation)
+    client.node.describer?.addEffect(`takes ${server} for the leader`)
+    this.episodeStart = client.requests.length
+  }
+
+  private async awaitTakeover(servers: readonly string[], kind: 'put' | 'get'): Promise<void> {
+    const { client } = this
+    const { timeout } = this.settings
+    const success = await poll(client, {
+      servers,
+      timeout,
+      // The first election shows how long one takes, even if the option `timeout` is too low.
+      limit: takeoverTimeouts[kind] * Math.max(timeout, this.checks.startUpTime),
+      send: (server) =>
+        client.send(kind, server, client.chooseKey(kind === 'put' ? 'fresh' : 'acknowledged')),
+      isEager: kind === 'get',
+    })
+    if (kind === 'put') this.note(success ? runNotes.takeover : runNotes.noTakeover)
+  }
+
+  private async awaitMessage(
+    senders: readonly string[],
+    recipients: readonly string[],
+  ): Promise<void> {
+    const { client } = this
+    let isSent = false
+    client.traffic.onPeerMessage = (from, to) => {
+      isSent ||= senders.includes(from) && recipients.includes(to)
+      if (isSent) client.notify()
+    }
+    await client.waitUntil(() => isSent, this.scale(1))
+    client.traffic.onPeerMessage = null
+  }
+
+  private scale(timeouts: number): Micros {
+    return toMicros(timeouts, this.settings.timeout)
+  }
+
+  private note(label: string): void {
+    this.client.node.instance.ctx.note(label)
+  }
+}

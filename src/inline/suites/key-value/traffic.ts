@@ -1,0 +1,62 @@
+import { cutMiddle, escapeControlCharacters } from '../../../simulator/data/format.ts'
+import type { AnyMessage } from '../../../simulator/node/context.ts'
+import { readPacket } from '../../../simulator/node/packet.ts'
+import { testNodeName } from '../../run/test-run.ts'
+
+const replyLength = 160
+
+interface Chunk {
+  readonly from: string
+  readonly connection: string
+  readonly bytes: string
+}
+
+/** Observes what the servers send: to time the steps, and to quote their replies in reports. */
+export class Traffic {
+  /** Called when a server sends data to another. It runs in the sender's event. */
+  onPeerMessage: ((from: string, to: string) => void) | null = null
+  hasPeerMessages = false
+  private readonly toClient: Chunk[] = []
+
+  /** Marks the present, for `quoteReply`. */
+  get position(): number {
+    return this.toClient.length
+  }
+
+  add(from: string, to: string, message: AnyMessage, connection: string): void {
+    const packet = readPacket(message)
+    if (from === testNodeName || from === to || (packet !== null && !('bytes' in packet))) return
+    if (to !== testNodeName) {
+      this.hasPeerMessages = true
+      this.onPeerMessage?.(from, to)
+    } else if (packet !== null) this.toClient.push({ from, connection, bytes: packet.bytes })
+  }
+
+  /** Returns what a server has sent to the client since a position, unless it used several connections. */
+  quoteReply(server: string, since: number): string | undefined {
+    const chunks = this.toClient.slice(since).filter(({ from }) => from === server)
+    return new Set(chunks.map(({ connection }) => connection)).size === 1
+      ? quote(chunks)
+      : undefined
+  }
+
+  /** Returns a sentence on the last data that the client was sent; `''` if there is none. */
+  describeLastReply(): string {
+    const last = this.toClient.at(-1)
+    if (last === undefined) return ''
+    const chunks = this.toClient.filter(({ connection }) => connection === last.connection)
+    return `The last answer came from ${last.from}: ${quote(chunks)}`
+  }
+}
+
+/** Of HTTP, keeps the status and the body of the last response. */
+function quote(chunks: readonly Chunk[]): string {
+  const bytes = chunks.map((chunk) => chunk.bytes).join('')
+  const response = /^HTTP\/1\.\d (.*?)\r\n(.*?)\r\n\r\n(.*)/s.exec(
+    bytes.slice(bytes.lastIndexOf('HTTP/1.')),
+  )
+  const [, status = '', headers = '', body = bytes] = response ?? []
+  const content = /chunked/i.test(headers) ? body.replace(/(^|\r\n)[\da-f]+\r\n/gi, '') : body
+  const text = Buffer.from(`${status} ${content}`.trim(), 'latin1').toString()
+  return cutMiddle(escapeControlCharacters(text), replyLength)
+}
