@@ -39,7 +39,7 @@ export function describeHostDifferences(failure: FailureRecord): string | null {
   const current = readHostSettings()
   const remedies = {
     timeZone: `TZ=${saved.timeZone}`,
-    locale: `LC_ALL=${saved.locale}`,
+    locale: `LC_ALL=${String(saved.locale).replaceAll('-', '_')}.UTF-8`,
     node: `Node ${saved.node}`,
   }
   const clauses = differences.map((it) => `${labels[it]} ${saved[it]} (here ${current[it]})`)

@@ -41,11 +41,11 @@ export function compareMilestones(
 
 /**
  * For a failure without a schedule. The run must be the saved one up to its last fault or pinned
- * message or, if it has none, for half of its events.
+ * message or, if it has none, for half of its events. A token's run must meet both conditions.
  */
 export function comparePrefixHashes(
   scenario: Scenario,
-  { plan, trail }: FailureRecord,
+  { plan, trail, fromToken }: FailureRecord,
   options: Pick<SimulationOptions, 'vitals'>,
 ): string | null {
   const reason = 'its run has changed, and it was saved without the names of its messages'
@@ -54,14 +54,16 @@ export function comparePrefixHashes(
   const { events } = run.trace!
   const divergence = findDivergence(trail, events)
   if (divergence === null) return null
-  const position = divergence.sharedEvents + divergence.rangeLength
+  // A file gets the benefit of the doubt, because its warning can fail a test that has passed so far.
+  const isStrict = fromToken !== undefined
+  const position = divergence.sharedEvents + (isStrict ? 0 : divergence.rangeLength)
+  const sharesHalf = 2 * position > trail.events
+  if (isStrict && !sharesHalf) return reason
   // A plan that was not shrunk also lists the faults that would have followed the violation.
   if (position >= (1 - missedFractionMax) * trail.events) return null
   const divergedAt = events.at(Math.min(position, events.length) - 1)?.at ?? 0
   const disturbances = [...plan.faults, ...listPinnedMessages(run)].filter(({ at }) => at > 0)
   const isReached =
-    disturbances.length > 0
-      ? disturbances.every(({ at }) => at <= divergedAt)
-      : 2 * position > trail.events
+    disturbances.length > 0 ? disturbances.every(({ at }) => at <= divergedAt) : sharesHalf
   return isReached ? null : reason
 }

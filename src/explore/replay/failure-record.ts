@@ -41,7 +41,7 @@ export interface FailureRecord {
   readonly versions?: readonly string[]
   /** Where it was found. Absent in older records. */
   readonly host?: HostSettings
-  /** If an inline test got the failure from a token, its digest. `original` may then be shrunk. */
+  /** If a test got the failure from a token, its digest. `original` may then be shrunk. */
   readonly fromToken?: string
   readonly property: string
   /** Set if the run failed an `assert` function of `check`, which only a test can evaluate. */

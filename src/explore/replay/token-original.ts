@@ -2,6 +2,7 @@
 // therefore keep the original plan too. That is usually too long for a token, but its seed is not.
 
 import { equal } from '../../simulator/data/equal.ts'
+import { hashText } from '../../simulator/kernel/text-hash.ts'
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { FailureRecord } from './failure-record.ts'
@@ -21,11 +22,15 @@ export function encodeTokenWithOriginal(
   return token.length <= lengthMax ? token : encodeToken(failure)
 }
 
-export function restoreOriginal(
+/** Prepares a token's failure for the search near it. */
+export function expandToken(
   scenario: Scenario,
   { shrunkFrom, ...failure }: FailureRecord,
 ): FailureRecord {
-  if (shrunkFrom === undefined) return failure
   const original = typeof shrunkFrom === 'string' ? planOf(scenario, shrunkFrom) : shrunkFrom
-  return { ...failure, original }
+  return { ...failure, fromToken: identifyToken(failure), ...(original && { original }) }
+}
+
+function identifyToken(failure: FailureRecord): string {
+  return (hashText(encodeToken(failure)) >>> 0).toString(16)
 }

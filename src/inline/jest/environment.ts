@@ -157,6 +157,8 @@ export default class LightconeEnvironment extends BaseEnvironment {
         this.#checkAtEnd?.(this.#tests.map((each) => this.#describeTest(each)))
       } catch (error) {
         unhandledErrors.push(error)
+        // Jest fails a file whose tests were all skipped, but does not print its error.
+        if (this.#tests.every(({ status }) => status === 'skip')) console.error(String(error))
       }
     if (name !== 'test_start' && name !== 'test_done') return
     this.#test = name === 'test_start' ? test : undefined

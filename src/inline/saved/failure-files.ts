@@ -14,8 +14,7 @@ import { type NamedFailure, readNamedFailure } from '../../corpus/named-replay.t
 import { formatPath } from '../../corpus/project.ts'
 import type { FailureSource } from '../../explore/replay/create-failure-record.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
-import { encodeToken } from '../../explore/replay/token.ts'
-import { restoreOriginal } from '../../explore/replay/token-original.ts'
+import { expandToken } from '../../explore/replay/token-original.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -44,6 +43,8 @@ export class FailureFiles {
   readonly name: string
   /** The folder of saved failures; `null` if failures are neither replayed nor saved. */
   readonly corpus: string | null
+  /** The base of `corpus` and `folder`. A test may change the working directory. */
+  readonly workingDirectory: string = process.cwd()
   /** Whether the test has taken the failure that the environment names. */
   hasTakenRequest = false
   private readonly testTitle: string | undefined
@@ -90,29 +91,28 @@ export class FailureFiles {
   readSelected(replay: string | undefined, scenario: Scenario): NamedFailure | null {
     const named = replay === undefined ? readRequestedFailure() : readNamedFailure(replay)
     if (named === null) return null
-    const selected = named.path === undefined ? this.resolveToken(named.failure) : named
+    const selected =
+      named.path === undefined ? this.resolveToken(expandToken(scenario, named.failure)) : named
     if (replay === undefined) {
       this.hasTakenRequest =
         listOwnerNames(selected).includes(this.name) && this.mayOwn(selected.failure)
       if (!this.hasTakenRequest) return null
     }
-    if (selected.path !== undefined) return selected
-    this.token = restoreOriginal(scenario, selected.failure)
-    return { failure: this.token }
+    if (selected.path === undefined) this.token = selected.failure
+    return selected
   }
 
   /** Prefers the test's file of the same failure, which also has its schedule. */
   private resolveToken(token: FailureRecord): NamedFailure {
-    const fromToken = digest(encodeToken(token))
     const saved = this.folder === null ? [] : readCorpus(this.folder).saved
     const file = saved.find(
       ({ failure }) =>
-        failure.fromToken === fromToken ||
+        failure.fromToken === token.fromToken ||
         (['scenario', 'sameTitle', 'hash', 'plan'] as const).every((field) =>
           equal(failure[field], token[field]),
         ),
     )
-    return file ?? { failure: { ...token, fromToken } }
+    return file ?? { failure: token }
   }
 
   /** Once a test with this title is added or removed, a position says nothing, and all replay it. */

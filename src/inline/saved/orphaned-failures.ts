@@ -29,28 +29,41 @@ export interface FinishedFile {
 }
 
 export function findOrphanedFailures(file: FinishedFile): Diagnostic[] {
-  const usedCorpora = file.calls.flatMap(({ corpus }) => (corpus === null ? [] : resolve(corpus)))
+  try {
+    return searchCorpora(file)
+  } catch (error) {
+    // An unreadable file or a deleted working directory must not fail tests that have passed.
+    if ((error as NodeJS.ErrnoException).syscall === undefined) throw error
+    return []
+  }
+}
+
+function searchCorpora(file: FinishedFile): Diagnostic[] {
+  const usedCorpora = file.calls.flatMap(({ workingDirectory, corpus }) =>
+    corpus === null ? [] : resolve(workingDirectory, corpus),
+  )
   if (usedCorpora.length === 0) return []
   const project = new ProjectFiles(projectFolder())
   const ownDefault = join(dirname(file.path), defaultCorpusName)
-  const ownFolders = new Set(file.calls.map(({ folder }) => folder && resolve(folder)))
+  const ownFolders = new Set(
+    file.calls.map(({ workingDirectory, folder }) => folder && resolve(workingDirectory, folder)),
+  )
   const ownTitles = new Set(file.calls.map(({ name }) => basename(name)))
 
   /** Which test file a folder belongs to. One that is unknown counts as another. */
   const classify = (corpus: string, fileName: string, title: string): 'own' | 'gone' | 'other' => {
-    const namesakes = project.find(fileName)
-    const hasNamesake = namesakes.some((path) => path !== file.path)
+    const hasNamesake = () => project.find(fileName).some((path) => path !== file.path)
     // Tests in any folder may share a corpus that the option `corpus` names.
     if (corpus !== ownDefault && usedCorpora.includes(corpus)) {
       const isKnown = project.isComplete && getNameWithin(projectFolder(), corpus) !== null
-      if (!isKnown || hasNamesake) return 'other'
+      if (!isKnown || hasNamesake()) return 'other'
       return fileName === basename(file.path) ? 'own' : 'gone'
     }
     const neighbour = join(dirname(corpus), fileName)
     if (existsSync(neighbour)) return neighbour === file.path ? 'own' : 'other'
     if (ownTitles.has(title)) return 'gone'
     const isRelated = corpus === ownDefault || fileName === basename(file.path)
-    return isRelated && !hasNamesake ? 'gone' : 'other'
+    return isRelated && !hasNamesake() ? 'gone' : 'other'
   }
 
   const notes: Diagnostic[] = []
@@ -117,7 +130,8 @@ function describeOrphans(
   const owners =
     isFileGone || sameTitle.length > 0 ? sameTitle : listSimilarTests(candidates, folder, saved)
   const moves = owners.map(
-    (call) => `If its test is now '${call.title}', run:\n  ${formatMove(paths, call.folder!)}`,
+    (call) =>
+      `If its test is now '${call.title}', run:\n  ${formatMove(paths, formatPath(resolve(call.workingDirectory, call.folder!)))}`,
   )
   const otherMove = isFileGone
     ? `If that file has a new name, give the folder ${formatPath(dirname(folder))} the same name.`

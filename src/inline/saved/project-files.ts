@@ -1,33 +1,37 @@
 import { type Dirent, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { defaultCorpusName } from '../../corpus/inline-failure.ts'
-import { appendTo } from '../../simulator/data/collections.ts'
 
 /** Bounds the cost for each test file in a large project. */
 const foldersMax = 1_000
 
-/** A project's files and default corpus folders by name, outside packages and hidden folders. */
+/** Finds a project's files and folders by name, outside packages and hidden folders. */
 export class ProjectFiles {
   /** If false, a file that is not found may still exist. */
   readonly isComplete: boolean
-  private readonly pathsByName = new Map<string, string[]>()
+  private readonly listings: { readonly folder: string; readonly entries: Dirent[] }[] = []
 
   constructor(root: string) {
     const folders = [root]
-    for (let index = 0; index < Math.min(folders.length, foldersMax); index++)
-      for (const entry of listEntries(folders[index]!)) {
-        const { name } = entry
-        const path = join(folders[index]!, name)
-        if (!entry.isDirectory() || name === defaultCorpusName)
-          appendTo(this.pathsByName, name, path)
-        else if (name !== 'node_modules' && !name.startsWith('.')) folders.push(path)
-      }
+    for (const folder of folders) {
+      if (this.listings.length === foldersMax) break
+      const entries = listEntries(folder)
+      this.listings.push({ folder, entries })
+      for (const entry of entries)
+        if (entry.isDirectory() && mayHoldTests(entry.name)) folders.push(join(folder, entry.name))
+    }
     this.isComplete = folders.length <= foldersMax
   }
 
-  find(name: string): readonly string[] {
-    return this.pathsByName.get(name) ?? []
+  find(name: string): string[] {
+    return this.listings
+      .filter(({ entries }) => entries.some((entry) => entry.name === name))
+      .map(({ folder }) => join(folder, name))
   }
+}
+
+function mayHoldTests(folderName: string): boolean {
+  return !['node_modules', defaultCorpusName].includes(folderName) && !folderName.startsWith('.')
 }
 
 export function listSubfolders(folder: string): string[] {

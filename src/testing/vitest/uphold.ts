@@ -12,7 +12,7 @@ import { listSeeds } from '../../explore/campaign.ts'
 import { RegressionSearch } from '../../explore/regression/regression-search.ts'
 import { restrictToFailure } from '../../explore/replay/replay.ts'
 import { parseToken } from '../../explore/replay/token.ts'
-import { restoreOriginal } from '../../explore/replay/token-original.ts'
+import { expandToken } from '../../explore/replay/token-original.ts'
 import { namesSearch } from '../../explore/run-name.ts'
 import { formatSeedCount } from '../../explore/unmet-expectations.ts'
 import { isDebugging } from '../../runner/threads/watchdog.ts'
@@ -222,7 +222,7 @@ function checkSaved(
   const checked = named || state.isNot ? withOnlyProperty(scenario, property) : scenario
   // `.not` is about the plan itself, and the runs of a search would hit the user's breakpoints.
   const search = state.isNot || isDebugging() ? null : new RegressionSearch(checked)
-  const record = search ? restoreOriginal(scenario, failure) : failure
+  const record = search && saved.path === undefined ? expandToken(scenario, failure) : failure
   const { finding, run, note, stale, skipped } = replaySavedFailure(checked, record, search)
   if (finding === 'upheld') {
     const diagnostics = [...listRunDiagnostics(checked, run, checked !== scenario)]
