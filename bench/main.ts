@@ -35,6 +35,7 @@ const benchmarks: Record<string, { readonly prepare?: Command; readonly run: Com
   },
   sqlite: { prepare: install('test/sqlite'), run: ['test/sqlite/benchmark.mjs'] },
   steps: { run: script('steps') },
+  stores: { run: ['bench/stores/main.mjs'] },
 }
 
 function execute(command: Command): void {

@@ -1,5 +1,5 @@
 // A library for checkConformance, whose replicas keep their items on a server. With the bug, the
-// server hides the first item from n2.
+// server hides the first item from n2, or all items of a store.
 import { createServer } from 'node:http'
 import { program } from 'lightcone/host'
 import { checkConformance } from 'lightcone/inline'
@@ -29,8 +29,20 @@ function createReplicas(kind) {
   return { [kind === 'external' ? 'program' : 'start']: defineServer(kind, 'log', {}), ...calls }
 }
 
+/** Each write is an item, and a key has the value of its last one. */
+function toStore({ submit, read: _, ...replicas }) {
+  const findValue = (items, key) =>
+    items.findLast((item) => item.startsWith(`${key}=`))?.split('=')[1]
+  return {
+    ...replicas,
+    put: (replica, key, value) => submit(replica, `${key}=${value}`),
+    get: async (replica, key) => findValue(await submit(replica, ''), key),
+  }
+}
+
 export function checkLibrary({ suite, kind, optionCase, hasBug }, options) {
   const problem = /'(.*)'/.exec(suite)[1]
+  const hiddenCount = problem === 'key-value' ? Infinity : 1
   const server = (node) => {
     const items = node.load('items') ?? []
     const respond = (path) => {
@@ -39,7 +51,7 @@ export function checkLibrary({ suite, kind, optionCase, hasBug }, options) {
         items.push(item)
         node.save('items', items)
       }
-      return items.slice(hasBug && replica === 'n2' ? 1 : 0)
+      return items.slice(hasBug && replica === 'n2' ? hiddenCount : 0)
     }
     node.onMessage(respond)
     createServer(({ url }, response) => response.end(JSON.stringify(respond(url)))).listen(80)
@@ -53,7 +65,7 @@ export function checkLibrary({ suite, kind, optionCase, hasBug }, options) {
   const swarm = { outage: [1] }
   return checkConformance(
     problem,
-    { server, ...replicas, read },
+    { server, ...(problem === 'key-value' ? toStore(replicas) : { ...replicas, read }) },
     { seeds: 1, servers: [2], swarm, ...options, ...optionCases[suite]?.[optionCase]?.[0] },
   )
 }

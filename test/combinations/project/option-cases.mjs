@@ -39,6 +39,9 @@ export const optionCases = {
     except: [{ title: shared.title, except: ['balance'] }, { isUnbalanced: true }],
     imbalance: [{ imbalance: 100 }, { isUnbalanced: true }],
   },
+  "checkConformance('key-value')": {
+    'all options': [{ ...timing, tolerates: { crashes: true, powerLoss: false }, servers: [2, 3] }],
+  },
   "checkConformance('sync')": {
     'all options': [{ ...timing, tolerates: { crashes: true }, servers: [2, 3] }],
   },

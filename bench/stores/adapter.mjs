@@ -1,0 +1,26 @@
+import { program } from 'lightcone/host'
+
+async function request(host, command) {
+  const response = await fetch(`http://${host}:8000/kv`, {
+    method: 'POST',
+    body: JSON.stringify(command),
+  })
+  const reply = await response.json()
+  if (reply.error) throw new Error(reply.error)
+  return reply
+}
+
+/** `variant` is the name of a bug, 'right' or 'right-forwarding'. */
+export function createAdapter(variant) {
+  const FORWARD = ['right-forwarding', 'retry-twice'].includes(variant) ? '1' : ''
+  return {
+    program({ nodes, self }) {
+      const PEERS = nodes.filter((name) => name !== self).join()
+      return program('./raft-store.mjs', { env: { SELF: self, PEERS, BUG: variant, FORWARD } })
+    },
+    put: (host, key, value) => request(host, { f: 'put', key, value }),
+    get: async (host, key) => (await request(host, { f: 'get', key })).value,
+    cas: async (host, key, from, value) =>
+      (await request(host, { f: 'cas', key, from, value })).done,
+  }
+}

@@ -1,0 +1,28 @@
+// One search in a process of its own: node search.mjs VARIANT OPTIONS CPU_SECONDS_MAX.
+// It prints its outcome as JSON, and exits before a failure is shrunk.
+
+import { writeSync } from 'node:fs'
+import { checkConformance } from 'lightcone/inline'
+import { createAdapter } from './adapter.mjs'
+
+const [variant, options, secondsMax] = process.argv.slice(2)
+const warnings = []
+
+function readCpuSeconds() {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1e6
+}
+
+function finish(outcome, details) {
+  writeSync(1, JSON.stringify({ outcome, details, warnings, seconds: readCpuSeconds() }))
+  process.exit()
+}
+
+console.log = () => {}
+console.warn = (text) => warnings.push(text)
+process.stderr.write = (text) => text.includes("'store' fails") && finish('fails', text)
+setInterval(() => readCpuSeconds() > Number(secondsMax) && finish('stopped'), 50)
+
+const defaults = { title: 'store', corpus: false, tolerates: { crashes: true } }
+await checkConformance('key-value', createAdapter(variant), { ...defaults, ...JSON.parse(options) })
+finish('passes')

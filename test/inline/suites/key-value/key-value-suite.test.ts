@@ -1,0 +1,136 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { findCurrentNode } from '../../../../src/inline/run/incarnation.ts'
+import { describePass } from '../../../../src/inline/suites/key-value/pass-report.ts'
+import type { FaultLog } from '../../../../src/simulator/simulation/faults/fault-log.ts'
+import { listKeys } from '../../../simulator/kernel/emitted-diagnostics.ts'
+import { catchFailure } from '../../run-once.ts'
+import {
+  check,
+  createGossipStore,
+  createQuorumStore,
+  createRoutedStore,
+  createSingleCopyStore,
+  fail,
+  only,
+} from './stores.ts'
+
+it('a failure is shrunk, told in sentences, saved, replayed and passed by the fix', {
+  tags: 'slow',
+}, async () => {
+  const corpus = mkdtempSync(join(tmpdir(), 'lightcone-store-'))
+  onTestFinished(() => rmSync(corpus, { recursive: true }))
+  const options = { title: 'store', corpus, tolerates: { powerLoss: false } }
+  const forgetful = createQuorumStore({ isDurable: false })
+  const { message } = await catchFailure(check(forgetful, { ...options, ...only('restarts') }))
+  expect(message.split('\n\n')[0]).toMatchInlineSnapshot(`
+    "'linearizability' is violated.
+    No single copy of "k1" could give these results:
+      At 300 ms, put(n1, "k1", "v1") is called, and is acknowledged at 304 ms.
+      At 499 ms, get(n2, "k1") is called, and finds no value at 503 ms.
+    The faults:
+      At 306 ms, n2 is killed, and restarts at once.
+      At 306 ms, n3 is killed, and restarts at once.
+      At 306 ms, n1 is killed, and restarts 600 ms later."
+  `)
+  expect(message).toMatch(/operation#\d: test: kill the followers/)
+  const replay = { ...options, seeds: 1 }
+  expect((await fail(forgetful, replay)).message).toContain('still fails')
+  await check(createQuorumStore(), { ...replay, diagnostics: { 'stale-failure': 'error' } })
+})
+
+it('seeds run each episode before the profiles', async () => {
+  const draw = async (seed) => (await check(createSingleCopyStore(), { seed }))[0]!.plan.parameters
+  expect(await draw(2)).toMatchObject({ faults: 'isolated-leader', episodes: 1 })
+  expect(await draw(36)).toMatchObject({ episodes: 3 })
+  expect(await draw(37)).toMatchObject({ faults: 'all' })
+  expect(await draw(51)).toMatchObject({ faults: 'contention', episodes: 1 })
+})
+
+describe('tolerates', { tags: 'slow' }, () => {
+  const isStop = ({ type }) => type === 'crash' || type === 'kill'
+  const forbidden = {
+    crashes: isStop,
+    majorityCrashes: (fault) => isStop(fault) && fault.node !== 'n1',
+    powerLoss: ({ type }) => type === 'crash',
+    partitions: ({ type }) => type === 'partition',
+    pauses: ({ type }) => type === 'pause',
+    delays: ({ type, change }) => type === 'delay' || type === 'clog' || change?.latency,
+    loss: ({ change }) => change?.loss,
+    duplicates: ({ change, duplicate }) => change?.duplication || duplicate,
+    clockDrift: ({ type }) => type === 'clockDrift',
+  }
+  const listInjectedKinds = async (tolerates) => {
+    const store = createGossipStore()
+    const logs = new Set<FaultLog>()
+    const start = (node, context) => {
+      logs.add(findCurrentNode()!.instance.environment.control.faultLog)
+      return store.start(node, context)
+    }
+    const adapter = { ...store, start, consistency: 'eventual' }
+    await check(adapter, {
+      seeds: [28, 39],
+      tolerates: { crashes: true, clockDrift: 100, ...tolerates },
+    })
+    const faults = [...logs].flatMap(({ entries }) => entries.map(({ fault }) => fault))
+    return Object.keys(forbidden).filter((kind) => faults.some(forbidden[kind]))
+  }
+
+  it('each kind of fault is injected if it is tolerated', async () => {
+    expect(await listInjectedKinds({})).toEqual(Object.keys(forbidden))
+  })
+
+  it.each(Object.keys(forbidden))('%s: false holds in episodes and profiles', async (kind) => {
+    expect(await listInjectedKinds({ [kind]: false })).not.toContain(kind)
+  })
+})
+
+describe('a correct store passes', { tags: 'slow' }, () => {
+  const options = { seeds: [30, 38], tolerates: { crashes: true } }
+
+  it.each([
+    ['with a fixed primary', createSingleCopyStore(), {}],
+    [
+      "with shards that refuse each other's keys",
+      createSingleCopyStore({ isSharded: true }),
+      { servers: [1, 2, 4, 5] },
+    ],
+    ['that takes 40 timeouts to start', createSingleCopyStore({ startUpMs: 12_000 }), {}],
+    ['behind a router', createRoutedStore(), { tolerates: { crashes: true, duplicates: false } }],
+  ])('%s', async (_, adapter, own) => {
+    expect(await check(adapter, { ...options, ...own })).toHaveLength(9)
+  })
+})
+
+describe('a pass', () => {
+  it('names what it did not try', async () => {
+    const runs = await check(createQuorumStore(), { seeds: 1 })
+    const suite = { adapter: {}, consistency: 'linearizable', tolerates: { crashes: false } }
+    expect(describePass(runs, suite, ['contention', 'all'])).toMatch(
+      /Not tried: crashes \(tolerates.crashes\), .* cas, .*\nNo seed was spent on: all\./,
+    )
+  })
+
+  it('warns if the faults have missed the store', async () => {
+    const error = await fail(createSingleCopyStore({ startUpMs: 5_000 }), {
+      seeds: 2,
+      diagnostics: 'error',
+    })
+    expect(listKeys(error.diagnostics)).toEqual(
+      ['replication', 'takeover', 'timeout'].map((subject) => `not-exercised:${subject}`),
+    )
+  })
+
+  it('warns if setup outlasts the time before the faults', async () => {
+    const options = {
+      ...only('lossy'),
+      tolerates: { duplicates: false },
+      diagnostics: { 'not-checked': 'error' },
+    }
+    await check(createRoutedStore(), options)
+    const error = await fail(createRoutedStore(5_000), options)
+    expect(listKeys(error.diagnostics)).toEqual(['not-checked:setup'])
+  })
+})
