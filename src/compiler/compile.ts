@@ -113,7 +113,7 @@ export function compile(
     const after: Transformer[] = []
     if (output !== 'bundle') {
       // With `module: commonjs`, TypeScript itself turns import() into require().
-      const isRequire = !isModule && project.modules === 'commonjs'
+      const isRequire = !isModule && project.modules === 'commonjs' && !project.hasTwoFormats
       if (syntax.hasImportMeta || (syntax.hasDynamicImport && !isRequire))
         before.push(replaceImportExpressions(ts))
       if (isModule) before.push(hoistImports(ts))

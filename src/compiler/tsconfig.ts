@@ -14,6 +14,8 @@ export interface Project {
    */
   readonly modules: 'commonjs' | 'node' | 'esm'
   readonly aliases: Aliases | null
+  /** Whether only the options for ts-node select CommonJS. */
+  readonly hasTwoFormats?: boolean
   /** Whether `import * as x` gives `module.exports` itself, although `esModuleInterop` is on. */
   readonly hasRawNamespaces?: boolean
 }
@@ -65,6 +67,7 @@ export function readProject(
   // Either ts-node or another tool may run such a file, so the imports of both formats must work.
   const hasTwoFormats = module === ModuleKind.CommonJS && config.options.module !== module
   return {
+    hasTwoFormats,
     hasRawNamespaces: hasTwoFormats && !hasInterop,
     options: {
       experimentalDecorators: options.experimentalDecorators ?? false,

@@ -88,6 +88,22 @@ describe('the compiler options for ts-node', () => {
     expect(print({ 'main.ts': main })).toEqual(['["an app",true]'])
   })
 
+  it.each([
+    'export const result = await 1',
+    'export const result = Math.sign(import.meta.url.length)',
+    "export { result } from 'modern'",
+    "export { result } from 'waiting'",
+    "export const result = 1; import('waiting')",
+  ])('leave a file working that needs ES modules: %s', (main) => {
+    const packages = {
+      'node_modules/modern/package.json': { exports: { import: './index.mjs' } },
+      'node_modules/modern/index.mjs': 'export const result = 1',
+      'node_modules/waiting/package.json': { type: 'module' },
+      'node_modules/waiting/index.js': 'export const result = await 1',
+    }
+    expect(print({ ...packages, 'main.ts': main })).toEqual(['1'])
+  })
+
   it('make neither a scenario nor a package of ES modules CommonJS', async () => {
     expect((await load(write(files))).result).toBe('object')
     expect(print({ 'package.json': { type: 'module' } })).toEqual(['"object"'])
