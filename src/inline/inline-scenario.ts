@@ -5,6 +5,7 @@
 
 import type { Property } from '../simulator/checkers/property.ts'
 import { clone } from '../simulator/data/clone.ts'
+import { mapValues } from '../simulator/data/collections.ts'
 import { equal } from '../simulator/data/equal.ts'
 import { measureJson } from '../simulator/data/json-size.ts'
 import type { Diagnostic } from '../simulator/kernel/diagnostics.ts'
@@ -19,10 +20,11 @@ import { terminationTimer } from '../simulator/node/runtime-fault-kinds.ts'
 import { ignoreAsyncWork } from '../simulator/simulation/isolation/async-work.ts'
 import { defaultContinuations } from '../simulator/simulation/loop/real-code-loops.ts'
 import type { SimulatedEnvironment } from '../simulator/simulation/loop/simulated-environment.ts'
-import { scenario } from '../simulator/simulation/scenario/define-scenario.ts'
+import { defineRoughScenario, scenario } from '../simulator/simulation/scenario/define-scenario.ts'
 import type {
   Nodes,
   Parameters,
+  RoughSettings,
   Scenario,
   ScenarioParts,
 } from '../simulator/simulation/scenario/scenario.ts'
@@ -70,8 +72,10 @@ interface InstanceHolder {
 /** What a scenario has besides its nodes. */
 export type InlineParts = Omit<ScenarioParts<Nodes>, 'nodes'>
 
-/** How a conformance suite orders its variants, and prints its operations. */
-export type SuiteHooks = Pick<Scenario, 'fixParameters' | 'describeOperation'>
+/** How a conformance suite orders its variants, prints its operations, and adds rough runs. */
+export interface SuiteHooks extends Pick<Scenario, 'fixParameters' | 'describeOperation'> {
+  readonly rough?: RoughSettings
+}
 
 interface InlineTest
   extends Pick<SimulatedOptions, 'swarm' | 'operations' | 'messageType' | 'deepHash'> {
@@ -123,18 +127,12 @@ export class InlineScenario {
 
   /** @throws UsageError if the body's declarations or the scenario's parts are invalid. */
   constructor(test: InlineTest) {
-    const { swarm = {}, operations } = test
+    const { operations } = test
     if (typeof operations === 'object') this.workload = new GeneratedWorkload(operations)
     this.test = test
-    const defaults = Object.entries(swarm).map(([name, values]) => [name, values[0]!])
-    const declared =
-      defaults.length === 0
-        ? scenario(this.defineVariant({}))
-        : scenario(Object.fromEntries(defaults), (drawn) => ({
-            ...this.defineVariant(drawn),
-            swarm,
-          }))
-    this.scenario = this.addWorkload(test.hooks ? { ...declared, ...test.hooks } : declared)
+    const { rough, ...fields } = test.hooks ?? {}
+    const declared = this.defineScenario(rough)
+    this.scenario = this.addWorkload(test.hooks ? { ...declared, ...fields } : declared)
   }
 
   /** Why the results so far do not count: a usage error, or a restart of the test. */
@@ -150,6 +148,14 @@ export class InlineScenario {
       ...this.test.discoveries.survivingState.listWarnings(),
       ...this.test.discoveries.uncheckedRows.notes.list(),
     ]
+  }
+
+  private defineScenario(rough: RoughSettings | undefined): Scenario {
+    const { swarm = {} } = this.test
+    if (Object.keys(swarm).length === 0) return scenario(this.defineVariant({}))
+    const defaults = mapValues(swarm, (values) => values[0]!)
+    const define = (drawn: Parameters) => ({ ...this.defineVariant(drawn), swarm })
+    return rough ? defineRoughScenario(defaults, rough, define) : scenario(defaults, define)
   }
 
   private addWorkload(declared: Scenario): Scenario {
@@ -395,6 +401,8 @@ export class InlineScenario {
           const run = this.runs.get((view as unknown as InstanceHolder).instance.environment)!
           if (run.state.isFinished) {
             run.state.hasDroppedWork ||= run.hasPendingWaits
+            // A suite does not wait for the requests that a fault has left unanswered.
+            if (this.test.hooks) run.state.hasDroppedWork = false
             return null
           }
           const awaits = listPendingAwaits(run.state)

@@ -8,14 +8,15 @@ import {
   hasTurns,
   listGuidedProfiles,
   listProfiles,
+  listRoughProfiles,
 } from '../../conformance/fault-profiles.ts'
 import { nameServers } from '../../conformance/suite.ts'
-import { type Diagnostic, emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
+import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import type { Random } from '../../simulator/kernel/random.ts'
 import { formatTime, type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
 import { uniform } from '../../simulator/network/latency.ts'
 import * as is from '../../simulator/options/checks.ts'
-import type { Parameters } from '../../simulator/simulation/scenario/scenario.ts'
+import type { Parameters, RoughSettings } from '../../simulator/simulation/scenario/scenario.ts'
 import type { SimulatedResult } from '../inline-campaign.ts'
 import { thenableAdvice } from '../run/incarnation.ts'
 import type { Sim } from '../sim-interface.ts'
@@ -60,13 +61,6 @@ type Operation = { readonly after: Micros; readonly at: string } & (
 
 /** How often each replica is read while faults last. */
 const pollCount = 40
-
-const unreadFollowers: Diagnostic = {
-  code: 'not-explored',
-  subject: 'followers',
-  message:
-    "the followers refuse reads, so only the leaders' logs were checked. To check all logs, let read return what each replica has applied.",
-}
 
 /**
  * Tests a replicated key-value store, as async code or as a program. The suite finds the leader,
@@ -178,6 +172,14 @@ export function checkConformance(
     socketKeepAlive: true,
     ...network?.connections,
   }
+  const hasRoughRuns = turnProfiles.length > 0 && swarm?.faults === undefined
+  const rough: RoughSettings = {
+    // A saved rough run must replay with any options, so the settings exist even without such runs.
+    ...(hasRoughRuns ? { swarm: { faults: listRoughProfiles(turnProfiles) } } : { runsMax: 0 }),
+    countNodes: (parameters) => Number(parameters.servers),
+    faultParameters: [],
+    isForRealCode: true,
+  }
   return simulateVariants(
     {
       ...shared,
@@ -208,6 +210,7 @@ export function checkConformance(
         until: 2 * (settledAt + 3 * variant.deadline + 4 * pollInterval),
       }
     },
+    problem === 'replicated-log' ? { rough } : {},
   )
 }
 
@@ -234,6 +237,14 @@ function drawOperations(
     left -= add(Math.min(left, random.int(1, random.pick([burstPause, 3 * pollInterval]))))
   for (const _ of nodes) add(random.int(1, burstPause))
   return operations
+}
+
+function noteUnreadFollowers(lastError: string): void {
+  emitDiagnostic({
+    code: 'not-explored',
+    subject: 'followers',
+    message: `the followers refuse reads (${lastError}), so only the leaders' logs were checked. To check all logs, let read return what each replica has applied.`,
+  })
 }
 
 async function runSuite(
@@ -269,7 +280,7 @@ async function runSuite(
   }
   const checkReads = () => {
     const readable = replicas.listReadable(running)
-    if (readable.length < running.length) emitDiagnostic(unreadFollowers)
+    if (readable.length < running.length) noteUnreadFollowers(replicas.errors.get('read')!)
     const silent = readable.find((name) => !replicas.reads.has(name))
     if (silent === undefined)
       return replicas.model.checkEnd(
@@ -311,6 +322,7 @@ async function runSuite(
           .then((isAcknowledged) => isAcknowledged && accepting.add(name))
     return violation
   })
+  await replicas.checkReadErrors(running, poll)
   // Otherwise a `remove` that always throws would pass.
   if (adapter.remove === undefined) return
   let hasRemoved = false

@@ -49,6 +49,8 @@ export class Replicas {
   private readonly readEpochs = new Map<string, number>()
   /** How many reads each replica has refused in its current epoch. */
   private readonly refusalCounts = new Map<string, number>()
+  /** The first error that `read` has thrown on a replica from `start`. */
+  private firstReadError: { readonly thrown: unknown } | undefined
   /** Where and when each item was submitted. */
   private readonly origins = new Map<string, Origin>()
 
@@ -100,6 +102,17 @@ export class Replicas {
     return this.isLog && willing.length === 1 ? willing : names
   }
 
+  /**
+   * Call it at the end of a run. `poll` reads all replicas once.
+   * @throws an earlier error of `read` if followers do answer reads, since it was then no refusal.
+   */
+  async checkReadErrors(names: readonly string[], poll: () => Promise<unknown>): Promise<void> {
+    if (this.firstReadError === undefined || this.listReadable(names).length === 1) return
+    // A deposed leader answers until it hears of its successor.
+    for (let count = 0; count < lastingRefusalsMin; count++) await poll()
+    if (!names.some((name) => this.refusalCounts.has(name))) throw this.firstReadError.thrown
+  }
+
   /** Resolves with whether the item was acknowledged. */
   submit(name: string, item: string): Promise<boolean> {
     return this.update(name, 'submit', async () => item)
@@ -142,7 +155,11 @@ export class Replicas {
         result = await this.adapter.read(value)
       } catch (error) {
         // A program is read over the network, where errors are normal.
-        if (!isProgram && !this.isLog) return findCurrentNode()!.fail(error)
+        if (!isProgram) {
+          const mayBeRefusal = this.isLog && !/^(Range|Syntax|Type)Error/.test(String(error))
+          if (!mayBeRefusal) return findCurrentNode()!.fail(error)
+          this.firstReadError ??= { thrown: error }
+        }
         if (epoch === this.readEpochs.get(name) && !isUnanswered(error))
           increment(this.refusalCounts, name)
         throw error

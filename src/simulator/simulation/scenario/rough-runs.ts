@@ -37,15 +37,9 @@ export function allowsRoughRuns(scenario: Scenario): boolean {
   )
 }
 
-/**
- * Whether it is a conformance suite for handler nodes or a shipped swarm test. Besides the suites
- * for real code, which are inline tests, only those define rough runs.
- */
-export function isSuite({ variable, nodes }: Scenario): boolean {
-  return (
-    variable?.rough !== undefined &&
-    !Object.values(nodes).some(({ definition }) => definition.isDriver)
-  )
+/** Whether it is a conformance suite for handler nodes, or a shipped swarm test. */
+export function isSuite({ variable }: Scenario): boolean {
+  return variable?.rough !== undefined && !variable.rough.isForRealCode
 }
 
 /** Lists the fields that rough runs rely on, and that this copy of their scenario has replaced. */

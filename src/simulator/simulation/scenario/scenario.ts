@@ -214,6 +214,8 @@ export interface RoughSettings {
   readonly faultParameters: readonly string[]
   /** Limits their number, if their events do not reflect their cost. */
   readonly runsMax?: number
+  /** @internal They belong to `checkConformance`, whose guided runs are those of an inline test. */
+  readonly isForRealCode?: boolean
 }
 
 /**
