@@ -43,6 +43,12 @@ export function notePossibleExit(host: NodeInstance, owner: Process, delay = exi
   exits.set(owner, { host, incarnation, deadline })
 }
 
+/** Whether `notePossibleExit` was called for the node since it last crashed. */
+export function mayExit(node: NodeInstance): boolean {
+  const exits = [...(possibleExits.get(node.environment)?.values() ?? [])]
+  return exits.some(({ host, incarnation }) => host === node && incarnation === node.incarnation)
+}
+
 /** Returns the time until which a running process may exit because of an error; 0 if none may. */
 export function findExitDeadline(environment: NodeEnvironment): Micros {
   let latest = 0

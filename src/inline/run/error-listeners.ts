@@ -12,8 +12,8 @@ export const errorEvents: ReadonlySet<unknown> = new Set([
  * they would get the errors of other nodes, and outlive a crash.
  */
 export class ErrorListeners extends EventEmitter {
-  /** The latest error that they were given. A leftover one came after the test body had returned. */
-  latest: { readonly error: unknown; readonly isLeftover: boolean } | null = null
+  /** The latest error that they were given. */
+  latest: { readonly error: unknown } | null = null
   /** Whether one has set `process.exitCode`, so that the node fails when it has nothing left to do. */
   hasSetExitCode = false
   /** Whether a server of the node accepts connections. */
@@ -28,8 +28,8 @@ export class ErrorListeners extends EventEmitter {
    * Emits the events that Node.js would, and returns whether a process would survive.
    * @param promise The rejected promise; `undefined` if a callback threw the error.
    */
-  deliver(error: unknown, promise: object | undefined, isLeftover: boolean): boolean {
-    if (!isLeftover || this.latest?.isLeftover !== false) this.latest = { error, isLeftover }
+  deliver(error: unknown, promise: object | undefined): boolean {
+    this.latest = { error }
     const { exitCode } = process
     process.exitCode = undefined
     try {

@@ -3,7 +3,7 @@ import { promiseHooks } from 'node:v8'
 import { ContinuationCounter } from '../../programs/loop/continuation-counter.ts'
 import { startLocalWork } from '../../programs/loop/local-work.ts'
 import { WakeUps } from '../../programs/loop/wake-ups.ts'
-import { notePossibleExit, noteSwallowedError } from '../../programs/swallowed-errors.ts'
+import { mayExit, notePossibleExit, noteSwallowedError } from '../../programs/swallowed-errors.ts'
 import { getErrorMessage, InternalError, UsageError } from '../../simulator/kernel/errors.ts'
 import { formatTime, type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
@@ -246,7 +246,7 @@ export class Incarnation implements Owner {
     // Code that goes on after `process.exit` would not have run.
     if (this.hasExited) return
     const swallowed = this.errorListeners?.latest
-    if (swallowed?.isLeftover === false && swallowed.error === error) run.failByExit(error)
+    if (swallowed && swallowed.error === error && mayExit(this.instance)) run.failByExit(error)
     else if (!run.isWindingDown || isFailedCheck(run, error)) run.fail(error)
     else if (!run.isOver && !run.isAwaitingExits) warnOfLeftoverError(this.name, error)
   }
@@ -275,7 +275,7 @@ export class Incarnation implements Owner {
     let promiseCount = 0
     const stopCounting = promiseHooks.onInit(() => promiseCount++)
     try {
-      if (!listeners.deliver(error, promise, run.isWindingDown)) return false
+      if (!listeners.deliver(error, promise)) return false
     } finally {
       stopCounting()
     }

@@ -1,7 +1,7 @@
 // The stages between the return of a test body and the end of its run, in their order.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { findExitDeadline } from '../../programs/swallowed-errors.ts'
+import { findExitDeadline, mayExit } from '../../programs/swallowed-errors.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { DriverControl } from '../../simulator/simulation/loop/driver-control.ts'
 import { countAssertions, listPendingAssertions, takeFinishHooks } from '../vitest/vitest-state.ts'
@@ -117,6 +117,7 @@ export function completeRun(
   let eventCount = 0
   run.isAwaitingExits = true
   control.stopFaults()
+  control.continueForErrors((instance) => run.failure !== null || mayExit(instance))
   control.setTimer(deadline, () => control.complete())
   watchers.watch(test, () => {
     if (++eventCount === exitEventsMax) control.complete()

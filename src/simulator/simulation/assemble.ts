@@ -324,6 +324,7 @@ function createDriverControl(components: RunComponents, plan: Plan): DriverContr
       observer.driverListener = listener
     },
     onSend: (listener) => components.transmission.setSendListener(listener),
+    continueForErrors: (isWatched) => checker.continueForErrors(isWatched),
     complete: () => checker.complete(),
   }
 }

@@ -1,9 +1,10 @@
 import assert from 'node:assert'
 import net from 'node:net'
-import { crash, deploy, ms, seconds } from 'lightcone'
+import { always, crash, defineNode, deploy, ms, scenario, seconds, simulate } from 'lightcone'
 import { program } from 'lightcone/host'
 import { describe, expect, it } from 'vitest'
 import { writeTempFile } from '../../programs/inline-programs.ts'
+import { listEmitted } from '../../simulator/kernel/emitted-diagnostics.ts'
 import { runOnce } from '../run-once.ts'
 
 const throwError = () => {
@@ -173,58 +174,91 @@ it.each(['unhandledRejection', 'uncaughtException', 'SIGTERM', 'exit', 'warning'
   },
 )
 
-describe.each(['an inline node', 'a program'])('an error of %s as the test ends', (kind) => {
-  function runListener(listener: string, options = {}, programOptions = {}) {
-    const code = `const server = net.createServer((socket) => setTimeout(() => socket.end(), 5000)).listen(80)
+const ticker = defineNode('ticker', {
+  initial: () => ({ hasTicked: false }),
+  boot: (_, ctx) => ctx.after(ms(500), 'tick'),
+  timeout: {
+    tick(state) {
+      state.hasTicked = true
+    },
+  },
+})
+const hasNotTicked = always('has not ticked', ticker, (states) => !states[0].hasTicked)
+
+// All the other nodes and checks would fail at 500 ms, after the body has returned.
+describe.each(['an inline node', 'a program'])(
+  'an error of %s as the test ends',
+  { tags: 'slow' },
+  (kind) => {
+    function runListener(listener: string, options = {}, programOptions = {}) {
+      const code = `const server = net.createServer((socket) => setTimeout(() => socket.end(), 5000)).listen(80)
       net.connect(80, 'worker').resume()
       process.once('uncaughtException', ${listener})
       setTimeout(() => { throw new Error('planted') }, 100)`
-    const file = writeTempFile(`import net from 'node:net'\n${code}`, 'main.mjs')
-    const start = new Function('net', code)
-    const body = async (sim) => {
-      sim.node('worker', kind === 'a program' ? program(file, programOptions) : () => start(net))
-      sim.node('bystander', () => [setTimeout(throwError, 500), setTimeout(assert.fail, 500)])
-      await sim.sleep(ms(100))
+      const file = writeTempFile(`import net from 'node:net'\n${code}`, 'main.mjs')
+      const exitingFile = writeTempFile('setTimeout(() => process.exit(2), 500)', 'other.mjs')
+      const start = new Function('net', code)
+      const body = async (sim) => {
+        sim.node('worker', kind === 'a program' ? program(file, programOptions) : () => start(net))
+        sim.node('bystander', () => [setTimeout(throwError, 500), setTimeout(assert.fail, 500)])
+        sim.node('other', program(exitingFile))
+        sim.node('ticker', ticker())
+        const end = Date.now() + 500
+        sim.always(() => Date.now() < end)
+        await sim.sleep(ms(100))
+      }
+      return runOnce(body, { budget: 0, diagnostics: 'error', holds: [hasNotTicked], ...options })
     }
-    return runOnce(body, { budget: 0, diagnostics: 'error', ...options })
-  }
-  const exitLater = '() => setTimeout(() => process.exit(1), 3000)'
+    const exitLater = '() => setTimeout(() => process.exit(1), 3000)'
 
-  it.each([
-    exitLater,
-    '() => setTimeout(() => process.exit(1), 30_000).unref()',
-    '() => setImmediate(() => process.exit(1))',
-    '() => server.close(() => process.exit(1))',
-    '() => { process.exitCode = 1; server.close() }',
-    'async () => { await null; await new Promise((done) => setTimeout(done, 2000)); process.exit(1) }',
-    '(error) => setTimeout(() => { throw error }, 1000)',
-  ])('fails it with the listener %s', async (listener) => {
-    await expect(runListener(listener, { full: true })).rejects.toThrow(
-      'its listener on process gets "planted"',
-    )
-    expect(process.exitCode).toBeUndefined()
-  })
-
-  it.each(['() => {}', '() => setInterval(() => {}, 1000)'])(
-    'is a note with the listener %s',
-    async (listener) => {
-      await runListener(listener)
-      const strict = runListener(listener, { diagnostics: { 'swallowed-error': 'error' } })
-      await expect(strict).rejects.toThrow('planted [swallowed-error:worker]')
-    },
-  )
-
-  it('prolongs the run only for work of the listener, and within limits', async () => {
-    const findEnd = async (listener: string) =>
-      (await runListener(listener, { until: seconds(600) }))[0].endedAt
-    expect(await findEnd('() => {}')).toBe(ms(100))
-    expect(await findEnd('() => setInterval(() => {}, 1000)')).toBe(ms(60_100))
-    expect(await findEnd('() => setInterval(() => {}, 1)')).toBeLessThan(seconds(30))
-  })
-
-  if (kind === 'a program')
-    it('does not prolong the run if the program has a supervisor', async () => {
-      const [run] = await runListener(exitLater, {}, { restartAfter: seconds(1) })
-      expect(run.endedAt).toBe(ms(100))
+    it.each([
+      exitLater,
+      '() => setTimeout(() => process.exit(1), 30_000).unref()',
+      '() => setImmediate(() => process.exit(1))',
+      '() => server.close(() => process.exit(1))',
+      '() => { process.exitCode = 1; server.close() }',
+      'async () => { await null; await new Promise((done) => setTimeout(done, 2000)); process.exit(1) }',
+      '(error) => setTimeout(() => { throw error }, 1000)',
+    ])('fails it with the listener %s', async (listener) => {
+      await expect(runListener(listener, { full: true })).rejects.toThrow(
+        'its listener on process gets "planted"',
+      )
+      expect(process.exitCode).toBeUndefined()
     })
+
+    it.each(['() => {}', '() => setInterval(() => {}, 1000)'])(
+      'is a note with the listener %s',
+      async (listener) => {
+        await runListener(listener)
+        const strict = runListener(listener, { diagnostics: { 'swallowed-error': 'error' } })
+        await expect(strict).rejects.toThrow('planted [swallowed-error:worker]')
+      },
+    )
+
+    it('prolongs the run only for work of the listener, and within limits', async () => {
+      const findEnd = async (listener: string) =>
+        (await runListener(listener, { until: seconds(600) }))[0].endedAt
+      expect(await findEnd('() => {}')).toBe(ms(100))
+      expect(await findEnd('() => setInterval(() => {}, 1000)')).toBe(ms(60_100))
+      expect(await findEnd('() => setInterval(() => {}, 1)')).toBeLessThan(seconds(30))
+    })
+
+    it('does not fail it if the wait uses up the events', () =>
+      runListener('() => setInterval(() => {}, 1)', { events: 200 }))
+
+    if (kind === 'a program')
+      it('does not prolong the run if the program has a supervisor', async () => {
+        const [run] = await runListener(exitLater, {}, { restartAfter: seconds(1) })
+        expect(run.endedAt).toBe(ms(100))
+      })
+  },
+)
+
+it("a scenario has the note of a program's error", () => {
+  const file = writeTempFile(
+    "process.on('unhandledRejection', () => {}); Promise.reject(1)",
+    'main.mjs',
+  )
+  const logging = scenario({ title: 'logging', nodes: { api: program(file) }, until: ms(1) })
+  expect(listEmitted(() => simulate(logging, { seed: 1 }))).toContain('swallowed-error:api')
 })

@@ -45,6 +45,11 @@ export interface DriverControl {
   onStateChange(listener: StateListener): void
   /** Calls `listener` for each message that leaves a node, in place of any earlier listener. */
   onSend(listener: SendListener): void
+  /**
+   * Counts the run as complete, but lets it go on. Until the final checks, only an error of a
+   * watched node is a violation.
+   */
+  continueForErrors(isWatched: (instance: NodeInstance) => boolean): void
   /** Ends the run after the current event. It counts as complete, not as cut short. */
   complete(): void
 }

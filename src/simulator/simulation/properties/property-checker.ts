@@ -77,6 +77,8 @@ export class PropertyChecker {
   isClockRead = false
   /** The error behind the violation that has `thrownBy`. */
   conditionError: unknown
+  /** Set by `continueForErrors`, until the final checks. */
+  private countsErrorsOf: ((instance: NodeInstance) => boolean) | null = null
   private readonly properties: TrackedProperty[]
   private readonly groups: readonly SubscriberGroup[]
   /** Indexed by node. */
@@ -314,6 +316,7 @@ export class PropertyChecker {
     error: unknown,
     step: Pick<Violation, 'node' | 'at' | 'event' | 'thrownBy'>,
   ): void {
+    if (this.countsErrorsOf?.(instance) === false) return
     // A limit of the simulator says nothing about the program, so it is no result to save.
     if (error instanceof UsageError && error.code === 'unsupported-feature') throw error
     const isReported = this.violations.some(({ property }) => property === noCrash.name)
@@ -340,6 +343,13 @@ export class PropertyChecker {
   complete(): void {
     if (this.stopped) return
     this.stopped = true
+    this.isCompletedEarly = true
+  }
+
+  /** See `DriverControl.continueForErrors`. */
+  continueForErrors(isWatched: (instance: NodeInstance) => boolean): void {
+    if (this.stopped) return
+    this.countsErrorsOf = isWatched
     this.isCompletedEarly = true
   }
 
@@ -370,6 +380,7 @@ export class PropertyChecker {
    * @param unmetGoals If given, receives the failing liveness properties, which do not count yet.
    */
   onEnd(ending: Ending, event: number, unmetGoals?: UnmetGoal[]): void {
+    this.countsErrorsOf = null
     for (const tracked of this.properties) {
       if (tracked.violated || (ending.isCutShort && needsWholeRun.has(tracked.property.type)))
         continue
@@ -420,6 +431,7 @@ export class PropertyChecker {
     description: string,
     explain?: () => string,
   ): void {
+    if (this.countsErrorsOf !== null) return
     tracked.violated = true
     if (!tracked.expected) this.stopAtViolation()
     const message = description === '' ? `${tracked.property.name} does not hold` : description
