@@ -173,7 +173,9 @@ export class FakeClient {
     const own = use.session?.connection
     const connection = own?.caller === caller ? own : this.pool.acquire(caller)
     if (use.session) use.session.hasCalls = true
-    const abortable = use.signal && new AbortableCall(this.fake, use, target, () => apply(use.args))
+    const message = createRequest(access.path, args)
+    const abortable =
+      use.signal && new AbortableCall(this.fake, use, message.type, target, () => apply(use.args))
     let updateArguments = () => {}
     let hasStarted = false
     const execute = async () => {
@@ -197,7 +199,6 @@ export class FakeClient {
         use.isRunning = false
       }
     }
-    const message = createRequest(access.path, args)
     const onReply = () => {
       abortable?.finish()
       updateArguments()
@@ -211,7 +212,7 @@ export class FakeClient {
       for (const session of use.startedSessions) session.close!()
     }
     const reply =
-      abortable?.rejectIfAborted() ??
+      abortable?.start() ??
       this.pool.call(connection, {
         message,
         origin: use.origin,

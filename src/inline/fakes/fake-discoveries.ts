@@ -30,6 +30,8 @@ export class FakeDiscoveries {
   /** The first run that was abandoned, until the restart. */
   abandonedRun: RepeatableRun | null = null
   abortReactions = new Map<string, AbortReaction>()
+  /** For each name of a call, the fired signal with which its next use is probed. */
+  requestedProbes = new Map<string, AbortSignal>()
   private names = new Set<string>()
 
   has(name: string): boolean {
@@ -41,7 +43,9 @@ export class FakeDiscoveries {
     const { restartCause, abandonedRun } = this
     const names = new Set(this.names)
     const abortReactions = new Map(this.abortReactions)
+    const requestedProbes = new Map(this.requestedProbes)
     return () => {
+      this.requestedProbes = requestedProbes
       this.abortReactions = abortReactions
       this.restartCause = restartCause
       this.abandonedRun = abandonedRun

@@ -108,6 +108,11 @@ test.for<[string, (signal: AbortSignal) => Promise<unknown>, string[]]>([
     async (signal) => (signal.aborted ? Promise.reject(createSdkError()) : sleep(100)),
     atOnce('SdkError'),
   ],
+  [
+    'stops listening',
+    async (signal) => wait(20, signal).then(() => timers.setTimeout(80, 'done')),
+    ['AbortError 0', 'AbortError 250', 'done 500', 'AbortError 450'],
+  ],
   ['passes it to a timer', async (signal) => wait(100, signal), atOnce('AbortError')],
   [
     'derives a signal',
@@ -202,7 +207,7 @@ describe.for<
     'a handle',
     (mutex, signal, work) => mutex.lock(signal).then((lock) => work().then(lock.release)),
   ],
-])('a lock with %s', ([, withLock]) => {
+])('a lock with %s', { tags: 'slow' }, ([, withLock]) => {
   test.for([...abortTimes, 550])('is either granted or free after an abort at %i ms', (time) =>
     runOnce(async (sim) => {
       const mutex = new Mutex()
@@ -333,4 +338,64 @@ test("a program's signals have the same effects", async () => {
     await db.fetch(new Request('http://db/', { signal: AbortSignal.timeout(100) })).catch(seeName)`,
   )
   expect(seen).toEqual(['AbortError', 'AbortError', 'job', 'TimeoutError'])
+})
+
+test('a method that skips a repeated request has its error when its reply times out', () =>
+  runOnce(async (sim) => {
+    const keys = new Set<string>()
+    const api = sim.fake('api', {
+      put: async (key: string, signal: AbortSignal) =>
+        keys.has(key) || (keys.add(key) && wait(100, signal)),
+    })
+    await expect(api.put('a', abortAfter(450))).rejects.toHaveProperty('name', 'AbortError')
+  }, slowNetwork))
+
+test('a method that ignores the signal of its first call is probed again', () =>
+  runOnce(async (sim) => {
+    const api = sim.fake('api', {
+      get: async (isSlow: boolean, signal: AbortSignal) => isSlow && wait(100, signal),
+    })
+    await api.get(false, abortAfter(1_000))
+    await expect(api.get(true, abortAfter(50))).rejects.toHaveProperty('name', 'AbortError')
+  }, slowNetwork))
+
+test('each command has its own reaction, and a count outside the body causes no warning', () => {
+  class PollCommand {}
+  class PutCommand {}
+  const totals = { sends: 0 }
+  const send = async (command: object, signal: AbortSignal) => {
+    totals.sends++
+    return command instanceof PollCommand
+      ? wait(100, signal).catch(() => 'empty')
+      : wait(100, signal)
+  }
+  return runOnce(
+    async (sim) => {
+      const api = sim.fake('api', { send })
+      expect(await api.send(new PollCommand(), abortAfter(50))).toBe('empty')
+      await expect(api.send(new PutCommand(), abortAfter(50))).rejects.toHaveProperty(
+        'name',
+        'AbortError',
+      )
+    },
+    { ...slowNetwork, diagnostics: 'error' },
+  )
+})
+
+test('a failure survives a probe that only its shrinking needs', async () => {
+  let hasProbed = false
+  const body = async (sim: Sim) => {
+    const api = sim.fake('api', {
+      async put(signal: AbortSignal) {
+        hasProbed ||= signal.aborted
+      },
+    })
+    const start = Date.now()
+    await api.put(abortAfter(5_000))
+    // Shrinking replaces the random latencies by 1 ms.
+    if (Date.now() - start === 4) await api.put(abortAfter(0))
+    throw new Error('planted')
+  }
+  await expect(runOnce(body)).rejects.toThrow(/^planted/)
+  expect(hasProbed).toBe(true)
 })

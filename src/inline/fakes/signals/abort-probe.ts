@@ -1,12 +1,12 @@
 // A call must end when its signal fires, but its method shows only later, or never, how it reacts.
-// So the first run that needs the reaction becomes a probe: it finds out, is abandoned, and the test
+// So once the reaction is needed, a run becomes a probe: it finds out, is abandoned, and the test
 // starts again with that knowledge.
 
 import { seconds } from '../../../simulator/kernel/time.ts'
 import { type Incarnation, wakeUpTimer } from '../../run/incarnation.ts'
 import { runWithOwner } from '../../run/ownership.ts'
 import type { AbortReaction, FakeDiscoveries } from '../fake-discoveries.ts'
-import { SignalUse } from './signal-use.ts'
+import type { SignalUse } from './signal-use.ts'
 
 /** A method that has not ended by then ignores its signal. */
 const probeTime = seconds(60)
@@ -30,7 +30,6 @@ export function startProbe(
     discoveries.abortReactions.set(name, reaction)
     run.refuse(restartCause)
   }
-  run.isProbe = true
   // The run may end before the probe does.
   discoveries.abortReactions.set(name, ignoresSignal)
   runWithOwner(server, () => {
@@ -53,17 +52,16 @@ export function awaitReaction(
 /** Runs a method with a signal that has fired. The first execution that sees this gives the result. */
 export function repeatMethod(
   apply: () => unknown,
-  signal: AbortSignal,
-  server: Incarnation,
+  createUse: () => SignalUse,
 ): Promise<AbortReaction> {
   return new Promise((resolve) => {
     const executions: Promise<unknown>[] = []
     while (executions.length < repetitionsMax) {
-      const use = new SignalUse(signal, server)
+      const use = createUse()
       use.callsLateListeners = true
       const outcome = use.observe(async () => await apply())
       executions.push(
-        awaitReaction(outcome, signal).then((reaction) => use.hasSeenAbort && resolve(reaction)),
+        awaitReaction(outcome, use.shown).then((reaction) => use.hasSeenAbort && resolve(reaction)),
       )
       if (use.hasSeenAbort) break
     }

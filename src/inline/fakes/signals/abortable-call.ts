@@ -14,8 +14,6 @@ import { awaitReaction, ignoresSignal, repeatMethod, startProbe } from './abort-
 import { canReadSignal } from './signal-arguments.ts'
 import { SignalUse, watchSignal } from './signal-use.ts'
 
-const phases = ['request', 'method', 'reply'] as const
-
 interface Rejection {
   readonly error: unknown
   /** Whether the method handles its signal, and so would grant nothing after this error. */
@@ -25,11 +23,12 @@ interface Rejection {
 export class AbortableCall {
   private readonly fake: ConnectedFake
   private readonly use: MethodUse
+  private readonly name: string
   private readonly signal: AbortSignal
   /** The method, or the query that is awaited. */
   private readonly target: object
   private readonly apply: () => unknown
-  private phase: (typeof phases)[number] = 'request'
+  private phase: 'request' | 'method' | 'reply' = 'request'
   private isPending = true
   private execution:
     | { readonly signalUse: SignalUse; readonly outcome: Promise<unknown> }
@@ -39,16 +38,26 @@ export class AbortableCall {
   private rejection: Rejection | undefined
   private rejectCall: (error: unknown) => void = () => {}
 
-  constructor(fake: ConnectedFake, use: MethodUse, target: object, apply: () => unknown) {
+  constructor(
+    fake: ConnectedFake,
+    use: MethodUse,
+    name: string,
+    target: object,
+    apply: () => unknown,
+  ) {
     this.fake = fake
     this.use = use
+    this.name = `${fake.name}.${name}`
     this.signal = use.signal!
     this.target = target
     this.apply = apply
   }
 
   /** Call it before the request is sent. If it returns a rejection, send none. */
-  rejectIfAborted(): Promise<never> | undefined {
+  start(): Promise<never> | undefined {
+    const requested = this.fake.context.discoveries.requestedProbes.get(this.name)
+    if (requested && !this.fake.context.run.isDiscovery)
+      this.findOrProbe(this.nameProbe('first call', requested), () => this.repeat(requested))
     const rejection = this.signal.aborted ? this.chooseRejection() : undefined
     return rejection && Promise.reject(rejection.error)
   }
@@ -110,7 +119,7 @@ export class AbortableCall {
     if (isInProbe || run.isDiscovery || run.isOver || !this.canReadSignal())
       return { error: signal.reason, isForMethod: false }
     if (this.hasGranted() && this.execution?.signalUse.isUsed) return undefined
-    if (this.phase === 'method' && this.findRunningReaction()?.kind !== 'ignores') return undefined
+    if (this.phase === 'method' && this.isLeftToMethod()) return undefined
     const reaction = this.findInitialReaction()
     if (reaction === undefined || reaction.kind === 'resolves') return undefined
     const isForMethod = reaction.kind === 'rejects'
@@ -131,13 +140,18 @@ export class AbortableCall {
     return this.release !== undefined || (hasAsyncCallback && !(hasCalls && this.phase === 'reply'))
   }
 
+  private isLeftToMethod(): boolean {
+    const { hasStoppedListening } = this.execution!.signalUse
+    return hasStoppedListening || this.findRunningReaction()?.kind !== 'ignores'
+  }
+
   /** How the method reacts if its signal fires while it runs. */
   private findRunningReaction(): AbortReaction | undefined {
     const { signalUse, outcome } = this.execution!
     const { environment } = this.fake.context.run
     const abortedAt = environment.now
     const isListening = signalUse.listeners.size > 0
-    return this.findOrProbe(isListening ? 'listening' : 'running', async () => {
+    return this.findOrProbe(this.nameProbe(isListening ? 'listening' : 'running'), async () => {
       const reaction = await awaitReaction(outcome, this.signal)
       // The uses of a signal that it has derived with `AbortSignal.any` are not observed.
       const seemsToReact = environment.now === abortedAt || this.hasGranted()
@@ -147,34 +161,36 @@ export class AbortableCall {
   }
 
   /**
-   * How the method reacts to a signal that has fired before it starts. Whether it gets as far as its
-   * signal may depend on what the call has already done, so each phase has a probe until one succeeds.
+   * How the method reacts to a signal that has fired before it starts. The test's first call shows
+   * that, whichever run needs it. A method that ignored the signal then may use it in this state.
    */
   private findInitialReaction(): AbortReaction | undefined {
-    const repeat = () => repeatMethod(this.apply, this.signal, this.fake.pool.server!)
-    const reaction = this.findKnown(phases) ?? this.findOrProbe(this.phase, repeat)
+    const { run, discoveries } = this.fake.context
+    const name = this.nameProbe('first call')
+    const reaction = discoveries.abortReactions.get(name)
+    if (reaction === undefined && !run.isProbe) {
+      discoveries.requestedProbes.set(this.name, AbortSignal.abort(this.signal.reason))
+      run.refuse(discoveries.requestRestart(name))
+    }
     if (reaction?.kind !== 'ignores') return reaction
-    return this.findKnown(['listening', 'running']) ?? reaction
+    return this.findOrProbe(this.nameProbe(this.phase), () => this.repeat(this.signal))
   }
 
-  /** Returns the first reaction that the probes have seen. */
-  private findKnown(probes: readonly string[]): AbortReaction | undefined {
-    return probes
-      .map((probe) => this.fake.context.discoveries.abortReactions.get(this.nameProbe(probe)))
-      .find((reaction) => reaction !== undefined && reaction.kind !== 'ignores')
+  private repeat(fired: AbortSignal): Promise<AbortReaction> {
+    return repeatMethod(this.apply, () => new SignalUse(this.signal, this.fake.pool.server!, fired))
   }
 
   private findOrProbe(
-    probe: string,
+    name: string,
     findReaction: () => Promise<AbortReaction>,
   ): AbortReaction | undefined {
     const { pool, context } = this.fake
     const { run, discoveries } = context
-    const name = this.nameProbe(probe)
     if (run.isProbe) return undefined
     const known = discoveries.abortReactions.get(name)
-    const start = () => run.isProbe || startProbe(name, discoveries, pool.server!, findReaction)
     if (known !== undefined) return known
+    const start = () => startProbe(name, discoveries, pool.server!, findReaction)
+    run.isProbe = true
     // The test's body starts before the fake's node.
     if (pool.server === undefined) this.use.caller.wake(start)
     else start()
@@ -182,9 +198,8 @@ export class AbortableCall {
   }
 
   /** A driver may have one error for a timeout, and another for a cancellation. */
-  private nameProbe(probe: string): string {
-    const reason: unknown = Object(this.signal.reason).name ?? 'abort'
-    return `how ${this.fake.name}.${this.use.name} handles ${reason} (${probe})`
+  private nameProbe(probe: string, { reason } = this.signal): string {
+    return `how ${this.name} handles ${Object(reason).name ?? 'an abort'} (${probe})`
   }
 }
 

@@ -16,6 +16,8 @@ const runningUses = new WeakMap<AbortSignal, Set<SignalUse>>()
 /** What one execution of a method has done with its signal. */
 export class SignalUse {
   readonly signal: AbortSignal
+  /** The signal whose state the method sees. A probe shows it one that has fired. */
+  readonly shown: AbortSignal
   readonly server: Incarnation
   readonly listeners: Set<ListenerArguments[1]> = new Set()
   /** Whether it has read the signal's state, or added a listener. */
@@ -24,10 +26,17 @@ export class SignalUse {
   hasSeenAbort = false
   /** Whether a listener runs even if it is added after the signal has fired. */
   callsLateListeners = false
+  private hasListened = false
 
-  constructor(signal: AbortSignal, server: Incarnation) {
+  constructor(signal: AbortSignal, server: Incarnation, shown = signal) {
+    this.shown = shown
     this.signal = signal
     this.server = server
+  }
+
+  /** Whether it has passed the point up to which it can be cancelled. */
+  get hasStoppedListening(): boolean {
+    return this.hasListened && this.listeners.size === 0
   }
 
   observe(execute: () => Promise<unknown>): Promise<unknown> {
@@ -40,22 +49,24 @@ export class SignalUse {
     return outcome
   }
 
-  noteRead(): void {
+  read(): AbortSignal {
     this.isUsed = true
-    this.hasSeenAbort ||= hasFired(this.signal)
+    this.hasSeenAbort ||= hasFired(this.shown)
+    return this.shown
   }
 
   noteListener(listener: ListenerArguments[1]): void {
     const { signal, listeners } = this
-    this.isUsed = true
+    this.isUsed = this.hasListened = true
     listeners.add(listener)
-    if (!this.callsLateListeners || !hasFired(signal)) return
+    if (!this.callsLateListeners || !hasFired(this.shown)) return
     this.server.wake(() => {
       if (!listeners.has(listener) || !runningUses.get(signal)?.has(this)) return
       this.hasSeenAbort = true
       const event = Object.defineProperty(new Event('abort'), 'target', { value: signal })
-      if (typeof listener === 'function') listener.call(signal, event)
-      else listener.handleEvent(event)
+      currentUse.run(this, () =>
+        typeof listener === 'function' ? listener.call(signal, event) : listener.handleEvent(event),
+      )
     })
   }
 }
@@ -73,8 +84,10 @@ function wrapMembers(signal: AbortSignal, run: RunState): Set<SignalUse> {
   }
   const members = {
     get aborted() {
-      findUse()?.noteRead()
-      return hasFired(signal)
+      return hasFired(findUse()?.read() ?? signal)
+    },
+    get reason() {
+      return Reflect.get(AbortSignal.prototype, 'reason', findUse()?.shown ?? signal)
     },
     get onabort() {
       return Reflect.get(AbortSignal.prototype, 'onabort', signal)
@@ -85,8 +98,7 @@ function wrapMembers(signal: AbortSignal, run: RunState): Set<SignalUse> {
       if (handler) findUse()?.noteListener(handler)
     },
     throwIfAborted() {
-      findUse()?.noteRead()
-      throwIfAborted.call(signal)
+      throwIfAborted.call(findUse()?.read() ?? signal)
     },
     addEventListener(...args: ListenerArguments) {
       addEventListener.apply(signal, args)
