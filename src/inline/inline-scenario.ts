@@ -55,7 +55,7 @@ import { type Incarnation, thenableAdvice, wakeUpTimer } from './run/incarnation
 import { checkMicrotaskDrain } from './run/microtasks.ts'
 import { addOperations, checkOperations } from './run/operations.ts'
 import { cleanups, runAsOwner } from './run/ownership.ts'
-import { type LongerWait, RunState, terminationName } from './run/run-state.ts'
+import { type LongerWait, RunState, type StackTraces, terminationName } from './run/run-state.ts'
 import { deliverTermination, exitIfIdle } from './run/termination.ts'
 import { type NodeDeclaration, TestRun, testNodeName } from './run/test-run.ts'
 import type { Sim } from './sim-interface.ts'
@@ -103,8 +103,8 @@ export class InlineScenario {
   latestRun!: TestRun
   /** Whether new runs keep what the nodes print. */
   keepsOutput = false
-  /** Whether new runs capture stack traces for the errors that the API rejects with. */
-  isDiagnostic = false
+  /** Which stack traces new runs capture. A run that is described for a report captures all. */
+  stackTraces: StackTraces = 'none'
   /** Whether each node's state includes a summary of its value (see `summarizeValue`). */
   exposesValues = false
   /** While a hang is shrunk, only a run in which these awaits are pending counts as one. */
@@ -231,6 +231,7 @@ export class InlineScenario {
       ...(isTest && { isDriver: true }),
       ...(kind === 'fake' && { isFake: true }),
       isReal: true,
+      isInline: true,
       steady: () => true,
       createDescriber: (instance: NodeInstance) => new NodeDescriber(instance),
       boot: (_: unknown, { instance }: InstanceHolder) => this.boot(instance, variant),
@@ -296,7 +297,8 @@ export class InlineScenario {
     else this.beginSlice()
     const { environment } = instance
     const control = (environment as SimulatedEnvironment).control!
-    const state = new RunState(environment, this.isDiagnostic, this.keepsOutput)
+    const stackTraces = getDescriber(instance) ? 'all' : this.stackTraces
+    const state = new RunState(environment, stackTraces, this.keepsOutput)
     state.longerWait = this.longerWait
     emptyRandomPools()
     // Code outside the test must not get the rest of a pool, whose bytes follow from the seed.

@@ -1,6 +1,6 @@
-// A run of real code may take seconds, and recording it adds little. Shrinking, analysis and saving
-// therefore share their runs, each of which records all that any of them needs. A run of handler
-// nodes costs less than its recording, so it is repeated instead.
+// A run of a program may take seconds, and recording it adds little. Shrinking, analysis and saving
+// therefore share their runs, each of which records all that any of them needs. A run of handlers
+// or async code costs less than its recording, so its trials are not recorded.
 
 import { equal } from '../../simulator/data/equal.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'

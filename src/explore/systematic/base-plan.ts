@@ -34,6 +34,11 @@ export function hasRealCode({ nodes }: Scenario): boolean {
   return Object.values(nodes).some(({ definition }) => definition.isReal && !definition.client)
 }
 
+/** Whether some node is a program or a database, whose runs cost far more than those of async code. */
+export function hasProcesses({ nodes }: Scenario): boolean {
+  return Object.values(nodes).some(({ definition }) => definition.isReal && !definition.isInline)
+}
+
 export function selectSearchedVariant(declared: Scenario, seed: string): Scenario {
   const parameters = drawParameters(declared, seed)
   return parameters ? selectVariant(declared, { parameters }) : declared

@@ -80,6 +80,8 @@ interface AnnouncedFailure extends FoundFailure {
   readonly unshrunk: UnshrunkFailure | undefined
   /** For a hang: the awaits that identify it. */
   readonly requiredAwaits: readonly string[]
+  /** Whether the place of a call identifies the failure, as for an uncaught timeout. */
+  readonly needsCallStacks: boolean
 }
 
 /**
@@ -103,21 +105,20 @@ export function beginReport(
     withDiagnosticRuns(inline, run, () => createError(inline, files, announced, found.run.hash))
 }
 
-/** Within `body`, runs capture stack traces and summarize each node's value in its state. */
+/** Within `body`, runs capture stack traces. Their other settings are restored after it. */
 function withDiagnosticRuns<Result>(
   inline: InlineScenario,
   { violations }: Run,
   body: () => Result,
 ): Result {
-  const { isDiagnostic, exposesValues, keepsOutput, requiredAwaits } = inline
-  inline.isDiagnostic = true
-  inline.exposesValues = true
+  const { stackTraces, exposesValues, keepsOutput, requiredAwaits } = inline
+  inline.stackTraces = 'all'
   const stopTracking = violations[0]!.property === terminationName ? trackAwaits() : null
   try {
     return withDeepStacks(body)
   } finally {
     stopTracking?.()
-    Object.assign(inline, { isDiagnostic, exposesValues, keepsOutput, requiredAwaits })
+    Object.assign(inline, { stackTraces, exposesValues, keepsOutput, requiredAwaits })
   }
 }
 
@@ -141,13 +142,16 @@ function announce(
   const requiredAwaits = listPendingAwaits(state)
     .filter(({ node, since }) => node === testNodeName || since < run.endedAt / 2)
     .map(identifyAwait)
+  const needsCallStacks =
+    Object(state.failure?.error).name !== 'InvariantError' &&
+    cache.get(run.plan).run.violations[0]!.origin !== run.violations[0]!.origin
   const unshrunk =
     shouldSave && !outerProperty && files.corpus !== null
       ? new UnshrunkFailure(files.corpus, addSchedule(scenario, record, cache))
       : undefined
   // A property of fast-check fails again for each input that it tries while it shrinks.
   if (!outerProperty) announceFailure(scenario.title, record, origin, unshrunk?.path)
-  return { ...found, overrun, cache, unshrunk, requiredAwaits }
+  return { ...found, overrun, cache, unshrunk, requiredAwaits, needsCallStacks }
 }
 
 function createError(
@@ -161,12 +165,15 @@ function createError(
   const { property } = run.violations[0]!
   const scenario = restrictToProperty(inline.scenario, property)
   inline.requiredAwaits = failure.requiredAwaits
+  inline.stackTraces = failure.needsCallStacks ? 'all' : 'invariants'
   const explanation = explainWithinBudget(scenario, run.plan, property, {
     budget,
     cache,
     progress: createProgressPrinter(),
     annotatePlan: (plan) => describeAfterRun(inline, scenario, plan),
   })
+  inline.stackTraces = 'all'
+  inline.exposesValues = true
   inline.keepsOutput = true
   const recording = recordRun(scenario, explanation.plan)
   const { state, control, fakes } = inline.latestRun

@@ -70,6 +70,8 @@ export class RunState {
   readonly cleanups: (() => void)[] = []
   /** Whether the run is repeated to diagnose a failure, and so can afford stack traces. */
   readonly isDiagnostic: boolean
+  /** Whether it captures where each `sim.always` was called. */
+  readonly locatesInvariants: boolean
   /** What the nodes have printed; `null` if this run's output is discarded. */
   readonly output: OutputLine[] | null
   readonly environment: NodeEnvironment
@@ -81,11 +83,12 @@ export class RunState {
   private readonly byteStreams = new Map<string, Random>()
   private readonly callCounts = new Map<string, number>()
 
-  constructor(environment: NodeEnvironment, isDiagnostic: boolean, keepsOutput: boolean) {
+  constructor(environment: NodeEnvironment, stackTraces: StackTraces, keepsOutput: boolean) {
     this.environment = environment
-    this.isDiagnostic = isDiagnostic
+    this.isDiagnostic = stackTraces === 'all'
+    this.locatesInvariants = stackTraces !== 'none'
     this.output = keepsOutput ? [] : null
-    if (keepsOutput && isDiagnostic)
+    if (keepsOutput && this.isDiagnostic)
       outputListeners.set(environment, (node, line) =>
         this.output!.push({ at: environment.now, node, text: stripVTControlCharacters(line) }),
       )
@@ -129,6 +132,9 @@ export class RunState {
     return increment(this.callCounts, node)
   }
 }
+
+/** The calls of the API that capture a stack trace, for the error with which they may fail. */
+export type StackTraces = 'none' | 'invariants' | 'all'
 
 /** A call that waits for a condition until a timeout, such as `sim.until`. */
 interface TimedWait {

@@ -404,7 +404,7 @@ export class TestRun {
 
   private always(test: Incarnation, check: () => unknown): void {
     is.callback()(check, 'the argument of sim.always')
-    const origin = this.state.isDiagnostic ? captureStack() : null
+    const origin = this.state.locatesInvariants ? captureStack() : null
     const evaluate = guardCondition(this.state, check, 'sim.always', this.state.addInvariant())
     const throwIfViolated = createResultCheck(origin)
     const checkInvariant = () => {

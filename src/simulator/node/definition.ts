@@ -108,6 +108,8 @@ export interface NodeDefinition {
    * and refers to all other nodes, so minimizing a failure removes none of them.
    */
   readonly isDriver?: true
+  /** @internal Set for real code without a process: a test's body, async nodes and fakes. */
+  readonly isInline?: true
   /** Set for a node of `sim.fake`. Its connections overtake each other in every run. */
   readonly isFake?: true
   /**

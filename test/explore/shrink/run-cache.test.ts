@@ -2,7 +2,7 @@ import { simulate } from 'lightcone'
 import { expect, it } from 'vitest'
 import { RunCache } from '../../../src/explore/shrink/run-cache.ts'
 import { shrink } from '../../../src/explore/shrink/shrink.ts'
-import { restrictToProperty } from '../../../src/explore/shrink/trial-runner.ts'
+import { restrictToProperty, TrialRunner } from '../../../src/explore/shrink/trial-runner.ts'
 import lock, { mutualExclusion } from '../../testing/lock-server.ts'
 
 const { name } = mutualExclusion
@@ -33,4 +33,10 @@ it('a cached run equals a new one, for any end and event limit', () => {
 it('shrinking has the same result with a cache', () => {
   const { run: _, ...expected } = shrink(lock, plan, name)
   expect(shrink(lock, plan, name, { cache: new RunCache(lock, name) })).toMatchObject(expected)
+})
+
+it('the trials of nodes without processes are not recorded', () => {
+  const trials = new TrialRunner(lock, name).useCache(new RunCache(lock, name))
+  expect(trials.run(plan).trace).toBeUndefined()
+  expect(trials.record(plan).trace).toBe(trials.record(plan).trace)
 })
