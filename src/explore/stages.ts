@@ -1,7 +1,8 @@
 // The order, the budgets and the end of a campaign. Every front end executes what `listWork` yields.
 //
 // Systematic, dense and race runs come first, then the seeds, and then jitter, guided and rough runs,
-// whose budgets follow from the runs before them.
+// whose budgets follow from the runs before them. For async code under `chaos()`, seeds and guided
+// runs find most bugs sooner, so a campaign that ends at its first failure has the systematic runs last.
 //
 // A campaign that ends at its first failure also gives guided and rough runs turns between the blocks
 // of seeds. A turn spends a part of their final budget, in the same batches, so turns change the order
@@ -11,6 +12,7 @@
 // All decisions depend on counts of runs and events alone, and so not on threads or machines.
 
 import { sumBy } from '../simulator/data/collections.ts'
+import { isServiceFaults } from '../simulator/faults/service-faults.ts'
 import type { Diagnostic } from '../simulator/kernel/diagnostics.ts'
 import { listServiceJitter } from '../simulator/simulation/scenario/jitter.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
@@ -36,7 +38,7 @@ import {
   type SearchSelection,
   selectSearches,
 } from './search-selection.ts'
-import { hasRealCode } from './systematic/base-plan.ts'
+import { hasProcesses, hasRealCode, selectSearchedVariant } from './systematic/base-plan.ts'
 
 /** The budgets of the searches, by the effort of a campaign. */
 const efforts = {
@@ -91,8 +93,11 @@ export function* listWork<Seeds>(
 ): Generator<Work<Seeds>, void> {
   const { searches, firstNumber, systematicNumber = firstNumber } = schedule
   const earlySearches = listEarlySearches(schedule)
-  if (searches.includes('systematic'))
-    yield { kind: 'systematic', first: systematicNumber, last: systematicNumber }
+  const systematic: SearchWork[] = searches.includes('systematic')
+    ? [{ kind: 'systematic', first: systematicNumber, last: systematicNumber }]
+    : []
+  const isSystematicLast = defersSystematicRuns(schedule)
+  if (!isSystematicLast) yield* systematic
   let knownFailures = 0
   for (const seeds of allSeeds) {
     for (const kind of earlySearches) yield* listBatches(kind, countEarlyRuns)
@@ -104,6 +109,7 @@ export function* listWork<Seeds>(
     knownFailures = tally.failed
   }
   for (const kind of searches) if (kind !== 'systematic') yield* listBatches(kind, countFinalRuns)
+  if (isSystematicLast && getTally().failed === 0) yield* systematic
 
   function* listBatches(kind: BatchedSearch, countNext: BatchSizer): Generator<SearchWork> {
     for (let tally = getTally(); tally.failed === 0; ) {
@@ -115,6 +121,16 @@ export function* listWork<Seeds>(
       if (countRuns(tally, kind) === done) return
     }
   }
+}
+
+function defersSystematicRuns(schedule: CampaignSchedule): boolean {
+  const { scenario, turns, firstNumber, systematicNumber = firstNumber } = schedule
+  if (turns !== 'all' || !schedule.searches.includes('systematic')) return false
+  const variant = selectSearchedVariant(
+    scenario,
+    searchTraits.systematic.formatSeed(systematicNumber),
+  )
+  return !hasProcesses(variant) && !variant.faults.some(isServiceFaults)
 }
 
 function hasEnoughFailures(schedule: CampaignSchedule, { seeds, failed }: Tally): boolean {

@@ -220,6 +220,8 @@ export class InlineCampaign {
     else if (work.kind === 'guided') yield* this.runGuided(runs)
     else yield* limits.limit(runs)
     forecast.systematic = undefined
+    // After the seeds, nothing else would notice what these runs have left in modules.
+    if (work.kind === 'systematic' && this.runs.length > 0) this.requireSameFirstRun()
   }
 
   private *listSeedsAndRecheck(): Generator<number> {

@@ -61,6 +61,8 @@ export type GuidedRunOptions = Pick<
 export interface GuidedRunIdentity {
   readonly seed: string
   readonly kind: StrategyKind
+  /** See `TrafficProfile`. The last phase goes on after it, because a run may take longer. */
+  readonly horizon?: Micros | undefined
 }
 
 export class GuidedRun {
@@ -92,7 +94,7 @@ export class GuidedRun {
   constructor(
     scenario: Scenario,
     allowedFaults: AllowedFaults,
-    { seed, kind }: GuidedRunIdentity,
+    { seed, kind, horizon = Infinity }: GuidedRunIdentity,
     options: GuidedRunOptions,
     isRecorded: boolean,
     errors = new SearchErrors(),
@@ -102,7 +104,9 @@ export class GuidedRun {
     const end = hasMovableFaults(scenario)
       ? Math.min(allowedFaults.context.until, options.until ?? scenario.until)
       : 0
-    const strategy = withStableShapes(errors.record(drawStrategy)(kind, random, allowedFaults, end))
+    const strategy = withStableShapes(
+      errors.record(drawStrategy)(kind, random, allowedFaults, Math.min(end, horizon)),
+    )
     const nodes = Object.keys(scenario.nodes)
     const outages = new OutageLimiter(nodes, allowedFaults.deliveries, !scenario.unboundedOutages)
     this.strategy = strategy

@@ -40,6 +40,13 @@ interface Variant {
   readonly allowedFaults: AllowedFaults
 }
 
+interface Rotation {
+  /** The kinds of strategy, which runs use in turn. */
+  readonly turns: readonly StrategyKind[]
+  /** See `TrafficProfile`. */
+  readonly horizon?: Micros | undefined
+}
+
 const cachedVariantsMax = 512
 
 /**
@@ -55,8 +62,8 @@ export class GuidedSearch {
   private readonly until: Micros | undefined
   /** By the JSON of their parameters. `null` if drawn once, like most variants of a large swarm. */
   private readonly variants = new Map<string, Variant | null>()
-  /** The kinds of strategy, which runs use in rotation; `null` before the first run. */
-  private turns: readonly StrategyKind[] | null = null
+  /** `null` before the first run. */
+  private rotation: Rotation | null = null
 
   /** @param until An earlier end time for each run, in µs. */
   constructor(scenario: Scenario, until?: Micros) {
@@ -150,8 +157,9 @@ export class GuidedSearch {
     const seed = formatGuidedSeed(runNumber)
     const { scenario, checked, allowedFaults } = this.getVariant(seed)
     const until = Math.min(this.until ?? scenario.until, scenario.until)
-    this.turns ??= this.planTurns(progress)
-    const identity = { seed, kind: this.turns.at((runNumber - 1) % this.turns.length)! }
+    this.rotation ??= this.planRotation(progress)
+    const { turns, horizon } = this.rotation
+    const identity = { seed, kind: turns.at((runNumber - 1) % turns.length)!, horizon }
     const start = (
       options: Omit<GuidedRunOptions, 'until'>,
       isRecorded: boolean,
@@ -165,12 +173,12 @@ export class GuidedSearch {
   }
 
   /** Profiles one variant for all, since a swarm may have as many variants as runs. */
-  private planTurns(options: Pick<GuidedRunOptions, 'vitals'>): StrategyKind[] {
+  private planRotation(options: Pick<GuidedRunOptions, 'vitals'>): Rotation {
     const { scenario, allowedFaults } = this.getVariant(profileSeed)
-    if (!hasMovableFaults(scenario)) return ['mixed']
+    if (!hasMovableFaults(scenario)) return { turns: ['mixed'] }
     const until = Math.min(this.until ?? scenario.until, allowedFaults.context.until)
     const traffic = profileTraffic(scenario, allowedFaults, { ...options, until })
-    return listTurns(allowedFaults, traffic, isSuite(scenario))
+    return { turns: listTurns(allowedFaults, traffic, isSuite(scenario)), horizon: traffic.horizon }
   }
 
   private getVariant(seed: string): Variant {

@@ -61,6 +61,18 @@ export function listTurns(
   traffic: TrafficProfile,
   isSuite = false,
 ): StrategyKind[] {
+  const turns = listTurnsOfMix(allowedFaults, traffic, isSuite)
+  if (traffic.horizon === undefined || !traffic.settlesEarly) return turns
+  // A short inline test may make one decision or several, and neither mix is best for both.
+  const others = listTurnsOfMix(allowedFaults, { ...traffic, settlesEarly: false }, isSuite)
+  return turns.flatMap((kind, index) => [kind, others[index % others.length]!])
+}
+
+function listTurnsOfMix(
+  allowedFaults: AllowedFaults,
+  traffic: TrafficProfile,
+  isSuite: boolean,
+): StrategyKind[] {
   const crashes = allowedFaults.allows('crash') || allowedFaults.allows('wipe')
   const isCluster = allowedFaults.context.nodes.length > 1
   const isolates = isCluster && allowedFaults.allows('isolation')

@@ -1,4 +1,4 @@
-import type { Micros } from '../../../simulator/kernel/time.ts'
+import { type Micros, seconds } from '../../../simulator/kernel/time.ts'
 import type { AnyMessage } from '../../../simulator/node/context.ts'
 import type {
   InterceptedEvent,
@@ -14,6 +14,8 @@ import type { AllowedFaults } from '../allowed-faults.ts'
 export interface TrafficProfile {
   /** Whether they send any message outside a connection. Only those can be lost or reordered. */
   readonly hasDatagrams: boolean
+  /** For how long faults can matter, in µs. An inline test usually ends long before its limit. */
+  readonly horizon: Micros | undefined
   /** Whether they fall silent early, as after the one decision of a consensus protocol. */
   readonly settlesEarly: boolean
   /** The types of message that some step sends to several servers. */
@@ -24,6 +26,9 @@ export interface TrafficProfile {
 
 export const profileSeed = 'traffic profile'
 
+/** Faults make a test's body wait, so it gets as much longer as `sim.endFaults` would make it. */
+const bodyExtension = seconds(2)
+
 /** Executes one run without generated crashes and network faults, up to `until` (in µs). */
 export function profileTraffic(
   scenario: Scenario,
@@ -33,7 +38,7 @@ export function profileTraffic(
   let hasDatagrams = false
   let lastSentAt = 0
   const recordSend = () => {
-    lastSentAt = simulation.now
+    if (simulation.components.transmission.faultsStoppedAt === null) lastSentAt = simulation.now
   }
   const observer = new BroadcastObserver(scenario)
   const simulation: Simulation = new Simulation(
@@ -55,12 +60,22 @@ export function profileTraffic(
     },
   )
   simulation.run()
+  const horizon = findHorizon(simulation)
   return {
     hasDatagrams,
-    settlesEarly: lastSentAt < options.until / 8,
+    horizon,
+    settlesEarly: lastSentAt < (horizon === undefined ? options.until / 8 : horizon / 2),
     broadcasts: [...observer.broadcasts],
     announcements: observer.listAnnouncements(),
   }
+}
+
+/** Returns `undefined` unless the body of an inline test has ended the faults or the run. */
+function findHorizon({ components, scenario, now }: Simulation): Micros | undefined {
+  const { transmission, checker } = components
+  const hasBody = Object.values(scenario.nodes).some(({ definition }) => definition.isDriver)
+  const hasReturned = hasBody && checker.isCompletedEarly
+  return transmission.faultsStoppedAt ?? (hasReturned ? now + bodyExtension : undefined)
 }
 
 /** Observes which messages to servers are broadcast, and which cause further ones. */

@@ -30,12 +30,12 @@ const greeter = defineNode('greeter', {
 
 /** Returns the names of the strategies, in the order of their turns. */
 function listNames(faults, options = {}) {
-  const { servers = 3, repeats = true, network = {}, isSuite } = options
+  const { servers = 3, repeats = true, network = {}, isSuite, horizon } = options
   const nodes = cluster(servers, greeter({ repeats }))
   const testScenario = scenario({ title: 'Greetings', nodes, network, faults, until: seconds(1) })
   const allowedFaults = new AllowedFaults(testScenario)
   const traffic = profileTraffic(testScenario, allowedFaults, { until: seconds(1) })
-  return listTurns(allowedFaults, traffic, isSuite).map((kind) =>
+  return listTurns(allowedFaults, { ...traffic, horizon }, isSuite).map((kind) =>
     kind === 'mixed' ? kind : kind.name,
   )
 }
@@ -115,4 +115,13 @@ it('prefers races and interrupted broadcasts if the nodes fall silent early', ()
     names.filter((name) => name !== 'combine').length
   expect(share(listNames([chaos()]))).toBeLessThan(0.15)
   expect(share(listNames([chaos()], { repeats: false }))).toBeGreaterThan(0.7)
+})
+
+it('an inline test that settles early alternates between both mixes of strategies', () => {
+  const names = listNames([chaos()], { repeats: false, horizon: seconds(1) })
+  const usual = listNames([chaos()])
+  expect(names.filter((_, turn) => turn % 2 === 0)).toEqual(
+    listNames([chaos()], { repeats: false }),
+  )
+  expect(names.filter((_, turn) => turn % 2 === 1).slice(0, usual.length)).toEqual(usual)
 })
