@@ -80,6 +80,22 @@ describe.each([
     expect(runTests()).toMatch(/fails-with-expect.* still fails.*fails-with-assert.* still fails/s)
   })
 
+  it('names the failures of a renamed test, and refuses a replay that no test takes', () => {
+    const write = (title: string, check: string) =>
+      consumer.write(
+        'renamed.spec.js',
+        `const { simulated } = require('lightcone/inline')
+test('${title}', () => simulated({}, async () => expect(1).${check}))`,
+      )
+    const args = [jest, '--preset=lightcone', 'renamed']
+    write('old', 'toBe(2)')
+    const [token] = runNode(1, ...args).match(/lc1_\S+/)!
+    write('new', 'toBe(1)')
+    expect(runNode(0, ...args)).toContain('[orphaned-failure:')
+    consumer.write('replay.env', `LIGHTCONE_REPLAY=${token}`)
+    expect(runNode(1, '--env-file=replay.env', ...args, '-t', 'old')).toContain('No test took')
+  })
+
   it('applies the setup file to simulated tests alone, in one process', () => {
     for (const name of ['batch.sim.test.js', 'real.test.js'])
       consumer.copy(`test/installed/jest/mixed/${name}`, `mixed/second-${name}`)

@@ -1,6 +1,6 @@
 import { isReplacedBy, locateFailure, removeFailure, saveFailure } from '../../corpus/corpus.ts'
 import { appendHostDifferences, createFailureSource } from '../../corpus/host.ts'
-import { createReplayArgument } from '../../corpus/replay-argument.ts'
+import { createReplayArgument, tokenLengthMax } from '../../corpus/replay-argument.ts'
 import { assertionNote } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { describeStaleFailure } from '../../corpus/stale-failure.ts'
@@ -12,7 +12,8 @@ import {
   createRecordFromExplanation,
 } from '../../explore/replay/create-failure-record.ts'
 import { replay } from '../../explore/replay/replay.ts'
-import { encodeToken } from '../../explore/replay/token.ts'
+import { isToken } from '../../explore/replay/token.ts'
+import { encodeTokenWithOriginal, expandToken } from '../../explore/replay/token-original.ts'
 import { formatRunName } from '../../explore/run-name.ts'
 import { formatExplanationHints } from '../../runner/reports/budgeted-explanation.ts'
 import { exportFailure } from '../../runner/reports/run-export.ts'
@@ -65,7 +66,8 @@ export async function explainCommand(
   const budget = options.budget === undefined ? undefined : parseTime(options.budget)
   requireReportName(options.report)
   const exportTo = parseExportTarget(options)
-  const { scenario, file, seed, failure, stall } = await selectRun(name, args, options)
+  const { scenario, file, seed, failure: given, stall } = await selectRun(name, args, options)
+  const failure = given && isToken(name) ? expandToken(scenario, given) : given
   const interrupt = new AbortController()
   process.once('SIGINT', () => interrupt.abort())
   const progressLine = new ProgressLine()
@@ -118,7 +120,7 @@ export async function explainCommand(
   const origin = createFailureSource(file.name)
   const record = createRecordFromExplanation(explanation, origin)
   const { plan, property } = record
-  const token = encodeToken(record)
+  const token = encodeTokenWithOriginal(scenario, record, tokenLengthMax)
   const printReplayCommand = (argument = createReplayArgument(token)) =>
     console.log(`\nTo see it again:\n  ${formatCommand('replay', argument)}`)
   const { full } = options

@@ -50,7 +50,7 @@ export interface FailureRecord {
   readonly plan: Plan
   /** The plan from which `plan` was shrunk. Absent in tokens and in older records. */
   readonly original?: Plan
-  /** @internal In a test's token, that plan or the seed which gives it. */
+  /** @internal In a token, that plan or the seed which gives it. */
   readonly shrunkFrom?: Plan | string
   /** The trace hash of the plan's run, with only this property checked. */
   readonly hash: string

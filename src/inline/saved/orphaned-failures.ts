@@ -67,7 +67,11 @@ function searchCorpora(file: FinishedFile): Diagnostic[] {
   }
 
   const notes: Diagnostic[] = []
-  for (const corpus of new Set([ownDefault, ...usedCorpora, ...project.find(defaultCorpusName)]))
+  for (const corpus of new Set([
+    ownDefault,
+    ...usedCorpora,
+    ...project.find(defaultCorpusName, 'folder'),
+  ]))
     for (const fileName of listSubfolders(corpus))
       for (const title of listSubfolders(join(corpus, fileName))) {
         const folder = join(corpus, fileName, title)

@@ -23,9 +23,11 @@ export class ProjectFiles {
     this.isComplete = folders.length <= foldersMax
   }
 
-  find(name: string): string[] {
+  find(name: string, kind: 'file' | 'folder' = 'file'): string[] {
+    const matches = (entry: Dirent) =>
+      entry.name === name && entry.isDirectory() === (kind === 'folder')
     return this.listings
-      .filter(({ entries }) => entries.some((entry) => entry.name === name))
+      .filter(({ entries }) => entries.some(matches))
       .map(({ folder }) => join(folder, name))
   }
 }
