@@ -1,14 +1,19 @@
-import { expect, it, onTestFinished } from 'vitest'
-import { redirectUserConsole } from '../../../src/runner/loader/user-console.ts'
+import { afterAll, expect, it } from 'vitest'
+import { BuiltCommand } from '../../cli/built-command.ts'
 
-it('keeps a method that a scenario file has replaced when the next file is loaded', () => {
-  const original = { ...console }
-  onTestFinished(() => {
-    Object.assign(console, original)
-  })
-  const ignore = () => {}
-  redirectUserConsole()
-  console.debug = ignore
-  redirectUserConsole()
-  expect(console.debug).toBe(ignore)
+const command = new BuiltCommand()
+afterAll(() => command.remove())
+
+it('keeps a console method that a scenario file has silenced', { tags: 'slow' }, async () => {
+  command.write(
+    'quiet.mjs',
+    `import { defineNode, scenario } from 'lightcone'
+    Object.assign(console, { debug() {} })
+    const boot = () => { console.debug('silenced'); console.log('printed') }
+    const noisy = defineNode('noisy', { initial: () => ({}), boot })
+    export default scenario({ title: 'Quiet', nodes: { a: noisy() }, until: 1 })`,
+  )
+  const { err } = await command.runInNewProcess(['run', 'quiet.mjs', '--seeds', '1', '--no-corpus'])
+  expect(err).toContain('printed')
+  expect(err).not.toContain('silenced')
 })
