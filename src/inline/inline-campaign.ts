@@ -132,6 +132,8 @@ export class InlineCampaign {
   /** @throws the error of the first unexpected failure, or a UsageError. */
   *run(jobSettings: JobSettings | null): PausingSequence<SimulatedResult> {
     const { scenario, files, options, campaign } = this
+    const { preflightSeed } = this.inline
+    if (preflightSeed !== undefined) this.execute({ plan: planOf(scenario, preflightSeed) })
     const selected = files.readSelected(options.replay, scenario)
     this.givenPlan = selected?.failure.plan ?? options.plan ?? this.findGuidedPlan()
     const lost = this.givenPlan && describeLostOperation(this.givenPlan, this.inline.workload)

@@ -75,6 +75,8 @@ export type InlineParts = Omit<ScenarioParts<Nodes>, 'nodes'>
 /** How a conformance suite orders its variants, prints its operations, and adds rough runs. */
 export interface SuiteHooks extends Pick<Scenario, 'fixParameters' | 'describeOperation'> {
   readonly rough?: RoughSettings
+  /** The seed of a run before all others, of which only a usage error counts. */
+  readonly preflightSeed?: string
 }
 
 interface InlineTest
@@ -99,6 +101,8 @@ export class InlineScenario {
   readonly scenario: Scenario
   /** Present if the option `operations` is an arbitrary. */
   readonly workload: GeneratedWorkload | undefined
+  /** See `SuiteHooks`. */
+  readonly preflightSeed: string | undefined
   /** The run that started last. */
   latestRun!: TestRun
   /** Whether new runs keep what the nodes print. */
@@ -130,7 +134,8 @@ export class InlineScenario {
     const { operations } = test
     if (typeof operations === 'object') this.workload = new GeneratedWorkload(operations)
     this.test = test
-    const { rough, ...fields } = test.hooks ?? {}
+    const { rough, preflightSeed, ...fields } = test.hooks ?? {}
+    this.preflightSeed = preflightSeed
     const declared = this.defineScenario(rough)
     this.scenario = this.addWorkload(test.hooks ? { ...declared, ...fields } : declared)
   }

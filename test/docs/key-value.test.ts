@@ -30,7 +30,7 @@ test('the example fails as shown, and its fix passes the saved failure', { tags:
     return spawnSync(process.execPath, ['check.mjs'], { cwd: folder, encoding: 'utf8' })
   }
   expectExcerpt(run(broken).stderr, blocks.find(({ info }) => info === 'text failure')!.text)
-  const { status, stdout, stderr } = run(fixed, "seeds: 1, diagnostics: 'error', ")
+  const { status, stdout, stderr } = run(fixed, "seeds: 2, diagnostics: 'error', ")
   expect(status, stderr).toBe(0)
   expectExcerpt(stdout, fixed.output)
 })

@@ -39,6 +39,7 @@ beforeAll(() => {
     'bench/README.md',
     'course',
     'docs',
+    'examples/key-value',
     'examples/maelstrom',
     'examples/store',
     'scenarios',

@@ -23,8 +23,6 @@ export class Client {
   readonly requestsByKey = new Map<string, Request[]>()
   /** Called when a request has returned. */
   onReturn: (request: Request) => void = () => {}
-  /** Whether the requests are those that try the adapter out, before any fault. */
-  isCheckingAdapter = false
   private readonly settings: RunSettings
   private readonly handles: ReadonlyMap<string, NodeHandle<unknown>>
   private readonly writesByValue = new Map<string, Request>()
@@ -119,10 +117,6 @@ export class Client {
     return this.node.run.refuse(Object.assign(error, cause !== undefined && { cause }))
   }
 
-  private suspectsAdapter(): boolean {
-    return this.isCheckingAdapter && !this.settings.adapterStatus.hasWorked
-  }
-
   private markMoment(): Moment {
     return { at: this.now, position: this.position++ }
   }
@@ -170,7 +164,7 @@ export class Client {
     request.error = describeError(error)
     if (!isProgrammingError(error)) return
     // With `start`, the store's own code runs within the call.
-    if (this.settings.adapter.start !== undefined && !this.suspectsAdapter()) throw error
+    if (this.settings.adapter.start !== undefined && !this.settings.isAdapterCheck) throw error
     const text = `The adapter's ${formatCall(request)} ran into a programming error: ${request.error}`
     throw this.refuse([text, this.describeReply(request)], error)
   }
@@ -183,7 +177,9 @@ export class Client {
         this.describeReply(request),
       ])
     if (kind === 'put') {
-      if (isRefusal(result)) throw refuse('throw or return false if the server refuses')
+      // Clients such as axios have the body in `data`.
+      if (isRefusal(result) || isRefusal(Object(result).data))
+        throw refuse('throw or return false if the server refuses')
       return true
     }
     if (kind === 'cas') {
@@ -193,7 +189,7 @@ export class Client {
     if (result === undefined || result === null) return null
     const write = this.writesByValue.get(result as string)
     // Later on, a damaged string is more likely the work of the store.
-    if (typeof result !== 'string' || (write === undefined && this.suspectsAdapter()))
+    if (typeof result !== 'string' || (write === undefined && this.settings.isAdapterCheck))
       throw refuse('return the very string that put got, or null for a missing key, or to throw')
     if (write !== undefined && this.settings.adapter.start !== undefined)
       refuseSharedMemory(server, result, { node: write.server, at: write.invoked.at })

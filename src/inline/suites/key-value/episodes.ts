@@ -102,7 +102,7 @@ const episodes = {
       get(second),
       heal,
       // It campaigns alone, since the others still hear from the leader.
-      ...(random.chance(3, 4) ? [cut(leader, second), wait(1.2)] : []),
+      ...(random.chance(4, 5) ? [cut(leader, second), poll(second, 'get')] : []),
       cut(leader, followers),
       tolerates.crashes && random.chance(1, 2)
         ? { type: drawStop(random, tolerates), nodes: first, lasts: random.pick([0, 0.5]) }
@@ -267,13 +267,10 @@ export function drawEpisodes(
   serverCount: number,
   tolerates: Tolerance,
 ): Step[] {
-  return [
-    { type: 'check-adapter' },
-    ...names.flatMap((name): Step[] => [
-      { type: 'settle', rotation: random.int(0, serverCount) },
-      ...episodes[name].draw(random, tolerates),
-    ]),
-  ]
+  return names.flatMap((name): Step[] => [
+    { type: 'settle', rotation: random.int(0, serverCount) },
+    ...episodes[name].draw(random, tolerates),
+  ])
 }
 
 /**

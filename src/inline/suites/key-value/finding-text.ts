@@ -17,7 +17,7 @@ const powerLossAdvice =
   'A power loss may drop writes that were not synced. To only kill processes, set tolerates: { crashes: true, powerLoss: false }.'
 
 export function describeFinding(finding: Finding, faults: readonly TimedFault[]): string {
-  const { summary, requests, advice = faults.length === 0 && refusalAdvice } = finding
+  const { summary, requests, advice = refusalAdvice } = finding
   const faultLines = faults.map(
     ({ at, fault }) => `At ${formatRoundedTime(at)}, ${describeEffect(fault)}.`,
   )

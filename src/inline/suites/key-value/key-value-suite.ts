@@ -12,7 +12,7 @@ import { postponeFaults } from '../../../conformance/fault-sources.ts'
 import { nameServers } from '../../../conformance/suite.ts'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import type { Random } from '../../../simulator/kernel/random.ts'
-import { ms, seconds } from '../../../simulator/kernel/time.ts'
+import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
 import { uniform } from '../../../simulator/network/latency.ts'
 import type { NodeSpec } from '../../../simulator/node/definition.ts'
 import * as is from '../../../simulator/options/checks.ts'
@@ -43,8 +43,8 @@ const episodeSeedsPerRound = 36
 /** The first seeds run their episode alone, which is quickest. Later ones add random episodes. */
 const episodesPerRunMax = 3
 
-/** The time for the adapter's `setup`, in timeouts: a multiple of the period of `split-votes`. */
-const setupTimeouts = 12
+/** The seed, and the value of `faults`, of the run that tries the adapter out. */
+const adapterCheck = 'adapter-check'
 
 /** Stores reconnect and repair at intervals of some seconds, whatever their election timeout. */
 const defaultDeadlineMin = seconds(30)
@@ -78,24 +78,20 @@ export function checkKeyValue(
   is.list(is.oneOf([...new Set(allowed), 'none']))(faults, 'swarm.faults of checkConformance()')
   // A store with a long election timeout may still give each call to a peer little time.
   const latencyMin = Math.min(ms(2), Math.round(timeout / 300))
-  const suite = {
-    adapter,
-    consistency,
-    tolerates,
-    timeout,
-    latencyMin,
-    adapterStatus: { hasWorked: false },
-  }
+  const suite = { adapter, consistency, tolerates, timeout, latencyMin }
 
   const getSettings = (parameters: Parameters): RunSettings => {
-    const start = adapter.setup ? setupTimeouts * timeout : 0
+    const start = adapter.setup ? computeSetupTime(deadline, timeout) : 0
     const length = scaleProfile(parameters, timeout).stableAt
-    const faultPeriod = isEpisode(String(parameters.faults)) ? null : { start, end: start + length }
+    const isAdapterCheck = parameters.faults === adapterCheck
+    const faultPeriod =
+      isAdapterCheck || isEpisode(String(parameters.faults)) ? null : { start, end: start + length }
     return {
       ...suite,
       nodes: nameServers(Number(parameters.servers)),
       delayMax: Number(parameters.delay) * timeout,
       faultPeriod,
+      isAdapterCheck,
       // With exponential backoff, a retry can be as far away as the first fault.
       deadline: deadline + (faultPeriod ? length : 0),
     }
@@ -109,8 +105,9 @@ export function checkKeyValue(
       )
       return drawEpisodes(random, [name, ...further], nodes.length, tolerates)
     }
-    const requests = drawRequests(random, faultPeriod!.start / timeout, faultPeriod!.end / timeout)
-    return name === 'none' ? [{ type: 'check-adapter' }, ...requests] : requests
+    return faultPeriod
+      ? drawRequests(random, faultPeriod.start / timeout, faultPeriod.end / timeout)
+      : []
   }
   const connectionTimeout = connectionTimeouts * timeout
   const connections = {
@@ -140,7 +137,11 @@ export function checkKeyValue(
     (sim) => new StoreRun(sim, getSettings(sim.parameters)).run(),
     (parameters) => createParts(getSettings(parameters), parameters),
     {
-      fixParameters: (seed) => (/^[1-9]\d*$/.test(seed) ? selectTurn(faults, Number(seed)) : {}),
+      preflightSeed: adapterCheck,
+      fixParameters(seed) {
+        if (seed === adapterCheck) return { faults: adapterCheck, servers: servers[0]!, delay: 0 }
+        return /^[1-9]\d*$/.test(seed) ? selectTurn(faults, Number(seed)) : {}
+      },
       describeOperation: (step) => describeStep(step as Step, timeout),
     },
   ).then(reportPass)
@@ -162,6 +163,12 @@ function prepareAdapter(
         ),
     }),
   }
+}
+
+/** A third of the deadline, rounded up to the period of the profile `split-votes`. */
+function computeSetupTime(deadline: Micros, timeout: Micros): Micros {
+  const period = 4 * timeout
+  return period * Math.ceil(deadline / 3 / period)
 }
 
 function completeTolerance(

@@ -16,6 +16,8 @@ export const runNotes = {
   peerMessages: 'the servers have exchanged messages',
   timelyStart: 'the store has started in time',
   slowStart: 'the store has started slowly',
+  skipped: 'a fault has preceded the end of setup',
+  skippedServers: 'a server has answered no final read of a key',
 } as const
 
 type Suite = Pick<RunSettings, 'adapter' | 'consistency' | 'tolerates' | 'timeout'>
@@ -33,13 +35,17 @@ const faultNames: Readonly<Record<keyof Tolerance, string>> = {
   clockDrift: 'clock drift',
 }
 
+const hasNote = ({ stats }: Run, label: string) => label in stats.notes
+
 /** @param faults The episodes and profiles that `tolerates` allows. */
 export function describePass(
-  runs: readonly Run[],
+  allRuns: readonly Run[],
   suite: Suite,
   faults: readonly string[],
 ): string {
   const { adapter, consistency, tolerates } = suite
+  const runs = allRuns.filter((run) => !hasNote(run, runNotes.skipped))
+  if (runs.length === 0) return 'Nothing was tested, because setup took too long.'
   const listDrawn = (name: string) => [
     ...new Set(runs.map(({ plan }) => String(plan.parameters![name]))),
   ]
@@ -61,15 +67,18 @@ export function describePass(
     ({ history }) => history.filter(({ outcome }) => outcome === 'ok').length,
   )
   return [
-    `The store passes as '${consistency}': ${pluralize(runs.length, 'seed')} with ${joinPhrases(listDrawn('servers').sort())} servers, ${pluralize(answered, 'successful request')}.`,
+    `${runs.length > 1 ? 'The store' : 'A single run'} passes as '${consistency}': ${pluralize(runs.length, 'seed')} with ${joinPhrases(listDrawn('servers').sort())} servers, ${pluralize(answered, 'successful request')}.`,
     `Not tried: ${joinPhrases(omissions)}.`,
+    ...(runs.some((run) => hasNote(run, runNotes.skippedServers))
+      ? ['Not compared: the copies of the servers that answered no read of a key.']
+      : []),
     ...(undrawn.length > 0 ? [`No seed was spent on: ${undrawn.join(', ')}.`] : []),
   ].join('\n')
 }
 
 /** Lists the signs that the faults have missed the store. */
 export function listPassWarnings(runs: readonly Run[], { timeout }: Suite): Diagnostic[] {
-  const has = (label: string) => runs.some(({ stats }) => label in stats.notes)
+  const has = (label: string) => runs.some((run) => hasNote(run, label))
   const timeoutAdvice = `set the option timeout, now ${formatTime(timeout)}, to its longest election timeout`
   const messages = {
     replication:

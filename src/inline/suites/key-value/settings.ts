@@ -13,11 +13,8 @@ export interface RunSettings {
   readonly deadline: Micros
   readonly latencyMin: Micros
   readonly delayMax: Micros
-  /** When the faults of a profile begin and end; `null` in a run of episodes. */
+  /** When the faults of a profile begin and end; `null` in other runs. */
   readonly faultPeriod: { readonly start: Micros; readonly end: Micros } | null
-  /**
-   * Shared by all runs. Once one has seen the adapter work, a store that does not start is a failure
-   * instead of a usage error. No run that passes depends on it.
-   */
-  readonly adapterStatus: { hasWorked: boolean }
+  /** Whether the run only tries the adapter out, so that what goes wrong is a usage error. */
+  readonly isAdapterCheck: boolean
 }

@@ -18,7 +18,7 @@ export type RequestKind = 'put' | 'get' | 'cas'
 
 /** Durations are in timeouts. A fault without `lasts` ends at the next `heal` or `settle`. */
 export type Step =
-  | { readonly type: 'check-adapter' | 'heal' | 'slow' }
+  | { readonly type: 'heal' | 'slow' }
   /** `rotation` varies the groups. */
   | { readonly type: 'settle'; readonly rotation: number }
   /** Does not wait for the replies. With `at`, it first waits until that time. */
@@ -77,8 +77,6 @@ export function describeStep(step: Step, timeout: Micros): string {
   const format = (timeouts: number) => formatTime(toMicros(timeouts, timeout))
   const duration = 'lasts' in step && step.lasts ? ` for ${format(step.lasts)}` : ''
   switch (step.type) {
-    case 'check-adapter':
-      return 'read a write back from all servers'
     case 'heal':
       return 'heal the network'
     case 'slow':

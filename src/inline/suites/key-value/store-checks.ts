@@ -14,10 +14,16 @@ const timeAdvice = 'If the store needs longer, raise the option timeout or deadl
 /** A store may take this many times as long to recover as it took to start. */
 const recoveryFactor = 10
 
+/** In timeouts: the time for every server to answer reads again, and the least wait for one reply. */
+const graceTimeouts = 10
+const replyTimeouts = 4
+
 /** What one run demands of the store and of its adapter. Each method throws if that is not met. */
 export class StoreChecks {
   /** When the first write was acknowledged, in µs; 0 until then, and under a profile. */
   startUpTime: Micros = 0
+  /** Whether a server has been left out of a comparison, because it answered no read. */
+  hasSkippedServers = false
   private readonly client: Client
   private readonly cluster: Cluster
   private readonly settings: RunSettings
@@ -26,9 +32,7 @@ export class StoreChecks {
     this.client = client
     this.cluster = cluster
     this.settings = settings
-    client.onReturn = ({ key }) => {
-      if (!client.isCheckingAdapter) this.requireSafety(key)
-    }
+    if (!settings.isAdapterCheck) client.onReturn = ({ key }) => this.requireSafety(key)
   }
 
   private get deadline(): Micros {
@@ -78,7 +82,6 @@ export class StoreChecks {
   /** Tries each function of the adapter before any fault, so that its mistakes are not blamed on the store. */
   async requireWorkingAdapter(): Promise<void> {
     const { client, settings } = this
-    client.isCheckingAdapter = true
     const write = await this.requireWrite()
     const read = await this.poll(
       (server) => client.send('get', server, write.key),
@@ -100,9 +103,6 @@ export class StoreChecks {
     if (settings.adapter.cas && !(await this.poll(sendCas)))
       throw this.createStartUpError('No cas returns', 'Check the request in cas.')
     await client.waitUntil(() => client.requests.every(hasEnded), settings.timeout)
-    settings.adapterStatus.hasWorked = true
-    client.isCheckingAdapter = false
-    for (const key of client.requestsByKey.keys()) this.requireSafety(key)
   }
 
   /** Once the faults have ended: the store accepts a write, and has kept the earlier ones. */
@@ -115,38 +115,49 @@ export class StoreChecks {
       (request) => isAcknowledged(request) || (isLinearizable && request.result),
     )
     const keys = new Set(owed.map(({ key }) => key))
-    let { server } = await this.requireWrite()
-    for (const key of keys) {
-      if (!isLinearizable) {
-        await this.requireConvergence(key)
-        continue
-      }
-      const first = client.send('get', server, key)
-      await client.waitUntil(() => hasEnded(first), timeout)
-      const read = first.returned
-        ? first
-        : await this.poll((other) => client.send('get', other, key))
-      if (read === undefined) throw this.createStall(`No read of "${key}" returns`)
-      server = read.server
-    }
+    await this.requireWrite()
+    const graceEnd = client.now + graceTimeouts * timeout
+    const requestCount = client.requests.length
+    for (const key of keys)
+      if (!isLinearizable) await this.requireConvergence(key, graceEnd)
+      else if (!(await this.poll((server) => client.send('get', server, key))))
+        throw this.createStall(`No read of "${key}" returns`)
+    const reads = client.requests.slice(requestCount)
+    await client.waitUntil(() => reads.every(hasEnded), timeout)
   }
 
-  /** A server that refuses reads, such as one that does not own the key, need not agree. */
-  private async requireConvergence(key: string): Promise<void> {
+  /**
+   * A follower, or a server that does not own the key, may refuse reads for ever. It is left out once
+   * it has not answered twice in a row, and it is later than `graceEnd`.
+   */
+  private async requireConvergence(key: string, graceEnd: Micros): Promise<void> {
     const { client, deadline } = this
+    const { timeout } = this.settings
     const startedAt = client.now
-    for (let pause = this.settings.timeout; ; pause *= 1 + Math.random() / 2) {
-      const isLastRound = client.now - startedAt >= deadline
+    let silentBefore: readonly string[] = []
+    for (;;) {
+      const waited = client.now - startedAt
+      const isOverdue = waited >= deadline
       const sent = this.cluster.listHealthy().map((server) => client.send('get', server, key))
-      await client.waitUntil(() => sent.every(hasEnded), 4 * pause)
+      await client.waitUntil(() => sent.every(hasEnded), Math.max(replyTimeouts * timeout, waited))
       const reads = sent.filter(({ returned }) => returned)
-      if (reads.length > 0) {
-        const finding = checkConvergence(client.requestsByKey.get(key)!, reads)
-        if (finding === null) return
-        const summary = `${finding.summary}, after ${formatTime(deadline)} without faults`
-        if (isLastRound) throw this.createError({ ...finding, summary, advice: timeAdvice })
-      } else if (isLastRound) throw this.createStall(`No read of "${key}" returns`)
-      await client.sleep(pause)
+      const silent = sent.filter(({ returned }) => !returned).map(({ server }) => server)
+      const finding =
+        reads.length === 0
+          ? this.describeStall(`No read of "${key}" returns`)
+          : checkConvergence(client.requestsByKey.get(key)!, reads)
+      const isLeftOut = (name: string) =>
+        startedAt + waited >= graceEnd && silentBefore.includes(name)
+      if (finding === null && (silent.every(isLeftOut) || waited >= 2 * deadline)) {
+        this.hasSkippedServers ||= silent.length > 0
+        return
+      }
+      if (finding !== null && isOverdue) {
+        const advice = `That is after ${formatTime(deadline)} without new faults. ${timeAdvice}`
+        throw this.createError({ advice, ...finding })
+      }
+      silentBefore = silent
+      await client.sleep((Math.max(timeout, waited) * (1 + Math.random())) / 4)
     }
   }
 
@@ -190,8 +201,7 @@ export class StoreChecks {
       property: 'the store starts',
       requests: [...earlier, ...stall.requests],
     }
-    if (settings.adapterStatus.hasWorked || this.cluster.listFaults().length > 0)
-      return this.createError(finding)
+    if (!settings.isAdapterCheck) return this.createError(finding)
     const isQuoted = stall.requests.some(({ reply }) => reply !== undefined)
     const lines = [!isQuoted && client.traffic.describeLastReply(), advice, timeAdvice]
     return client.refuse([

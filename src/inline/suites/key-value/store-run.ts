@@ -36,15 +36,22 @@ export class StoreRun {
   }
 
   async run(): Promise<void> {
+    const { adapter, timeout, isAdapterCheck } = this.settings
+    await this.client.sleep(timeout)
+    if (adapter.setup !== undefined && !(await this.setUp())) this.note(runNotes.skipped)
+    else if (isAdapterCheck) await this.checks.requireWorkingAdapter()
+    else await this.testStore()
+    this.client.close()
+  }
+
+  private async testStore(): Promise<void> {
     const { client, cluster, checks } = this
-    const { adapter, faultPeriod, timeout } = this.settings
-    await client.sleep(timeout)
-    if (adapter.setup === undefined || (await this.setUp())) {
-      for (const step of this.sim.operations as Step[]) await this.execute(step)
-      await cluster.endFaults()
-      await client.sleep(Math.max(timeout / 2, (faultPeriod?.end ?? 0) - client.now))
-      await checks.requireRecovery()
-    }
+    const { faultPeriod, timeout } = this.settings
+    for (const step of this.sim.operations as Step[]) await this.execute(step)
+    await cluster.endFaults()
+    await client.sleep(Math.max(timeout / 2, (faultPeriod?.end ?? 0) - client.now))
+    await checks.requireRecovery()
+    if (checks.hasSkippedServers) this.note(runNotes.skippedServers)
     if (client.traffic.hasPeerMessages) this.note(runNotes.peerMessages)
     if (checks.startUpTime > 0)
       this.note(
@@ -52,7 +59,6 @@ export class StoreRun {
           ? runNotes.slowStart
           : runNotes.timelyStart,
       )
-    client.close()
   }
 
   /**
@@ -74,16 +80,14 @@ export class StoreRun {
         code: 'not-checked',
         subject: 'setup',
         message:
-          'runs were skipped, because their faults began before setup had returned. Raise the option timeout.',
+          'runs were skipped, because their faults began before setup had returned. Raise the option deadline, of which setup gets a third.',
       })
     return early === undefined
   }
 
   private async execute(step: Step): Promise<void> {
-    const { client, cluster, checks } = this
+    const { client, cluster } = this
     switch (step.type) {
-      case 'check-adapter':
-        return checks.requireWorkingAdapter()
       case 'settle':
         return this.settle(step.rotation)
       case 'put':

@@ -58,6 +58,35 @@ describe('the weakest level', () => {
     expect((await check({ ...store, consistency: 'eventual' }, options)).failed).toBe(1)
   })
 
+  it('compares a server that refuses every other read', async () => {
+    const store = createGossipStore()
+    const start = (node, context) => {
+      let readCount = 0
+      const get = () => (++readCount % 2 === 0 ? null : Promise.reject(new Error('busy')))
+      return { ...store.start(node, context), ...(node.name === 'n3' && { get }) }
+    }
+    const options = { seeds: 3, fails: /replicas converge/ }
+    expect((await check({ ...store, start, consistency: 'eventual' }, options)).failed).toBe(3)
+  })
+
+  it.each(['n1', 'n2', 'n3'])('notices that the shard %s forgets its keys', async (name) => {
+    const store = createSingleCopyStore({ isSharded: true })
+    const start = (node, context) => {
+      const memory = new Map()
+      const forgetful = { name, load: memory.get.bind(memory), save: memory.set.bind(memory) }
+      return store.start(node.name === name ? forgetful : node, context)
+    }
+    const options = {
+      ...only('restarts'),
+      seeds: 4,
+      tolerates: { crashes: true },
+      fails: /is lost/,
+    }
+    expect(
+      (await check({ ...store, start, consistency: 'eventual' }, options)).failed,
+    ).toBeGreaterThan(0)
+  })
+
   it("notices another key's value", async () => {
     const get = (store, key) => store.get(key === 'x' ? 'k1' : key)
     const adapter = { ...createGossipStore(), get, consistency: 'eventual' }

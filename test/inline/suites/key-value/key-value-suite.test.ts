@@ -29,11 +29,12 @@ it('a failure is shrunk, told in sentences, saved, replayed and passed by the fi
     "'linearizability' is violated.
     No single copy of "k1" could give these results:
       At 300 ms, put(n1, "k1", "v1") is called, and is acknowledged at 304 ms.
-      At 499 ms, get(n2, "k1") is called, and finds no value at 503 ms.
+      At 430 ms, get(n2, "k1") is called, and finds no value at 434 ms.
     The faults:
       At 306 ms, n2 is killed, and restarts at once.
       At 306 ms, n3 is killed, and restarts at once.
-      At 306 ms, n1 is killed, and restarts 600 ms later."
+      At 306 ms, n1 is killed, and restarts 600 ms later.
+    If a server refused one of these requests, make the adapter throw. If the store promises less, set consistency in the adapter."
   `)
   expect(message).toMatch(/operation#\d: test: kill the followers/)
   const replay = { ...options, seeds: 1 }
@@ -113,6 +114,15 @@ describe('a pass', () => {
     )
   })
 
+  it('counts neither the skipped runs nor the servers that refuse reads', async () => {
+    const suite = { adapter: {}, consistency: 'eventual', tolerates: {} }
+    const skipped = await check(createRoutedStore(15_000), only('lossy'))
+    const runs = await check({ ...createSingleCopyStore(), consistency: 'eventual' }, { seeds: 2 })
+    expect(describePass([...skipped, ...runs], suite, ['lossy'])).toMatch(
+      /2 seeds.*Not compared.*spent on: lossy/s,
+    )
+  })
+
   it('warns if the faults have missed the store', async () => {
     const error = await fail(createSingleCopyStore({ startUpMs: 5_000 }), {
       seeds: 2,
@@ -129,8 +139,8 @@ describe('a pass', () => {
       tolerates: { duplicates: false },
       diagnostics: { 'not-checked': 'error' },
     }
-    await check(createRoutedStore(), options)
-    const error = await fail(createRoutedStore(5_000), options)
+    await check(createRoutedStore(5_000), options)
+    const error = await fail(createRoutedStore(15_000), options)
     expect(listKeys(error.diagnostics)).toEqual(['not-checked:setup'])
   })
 })

@@ -22,6 +22,10 @@ describe('a mistake in the adapter is a usage error', () => {
       /No write.*n1 answered: 200 OK/s,
     ],
     'a put that returns its refusal': [{ put: send }, /status 503.*not the leader/s],
+    'a refusal in the data of a response': [
+      { put: async () => ({ data: { success: false } }) },
+      /if the server refuses/,
+    ],
     'a quoted value': [
       { get: async (host, key) => JSON.stringify(await get(host, key)) },
       /very string.*answered: 200 OK {"value":"v1"}/s,
@@ -53,6 +57,11 @@ describe('a mistake in the adapter is a usage error', () => {
     const [members, pattern] = mistakes[name]
     const error = await fail({ ...files, ...members }, { deadline: seconds(1) })
     expect([error.name, error.message]).toEqual(['UsageError', expect.stringMatching(pattern)])
+  })
+
+  it('also if the test begins with a profile', async () => {
+    const error = await fail({ ...files, ...mistakes['a quoted value'][0] }, only('all'))
+    expect(error.name).toBe('UsageError')
   })
 
   it('servers that share memory', async () => {
