@@ -147,7 +147,7 @@ test.for(listCaseSeeds(10))('the heartbeats of seed %i raise no alarm', slow, (s
   }),
 )
 
-test.for(listCaseSeeds(10))('the async twins of seed %i raise no alarm', slow, (seed) =>
+test.for(listCaseSeeds(20))('the async twins of seed %i raise no alarm', slow, (seed) =>
   requireNoAlarm(
     fc.record({
       program: keyOf(asyncPrograms),

@@ -52,6 +52,17 @@ describe.each([
 
   test('still fails the bug', () => expect(run(true, { replay })).rejects.toThrow('still fails'))
 
+  test('now shrinks to a plan without a late pin', async () => {
+    const { corpus, readPlans } = createCorpus()
+    const options = { corpus, save: true, budget: seconds(60) }
+    await catchFailure(run(true, { ...options, plan: readFailure(replay).original }))
+    const [plan] = readPlans()
+    expect(plan.network.pins.length).toBeLessThan(4)
+    const { message } = await catchFailure(run(true, { plan }))
+    expect(message).toMatch(/times out/)
+    expect(message).not.toMatch(/delayed since [3-9](\.\d+)? s/)
+  })
+
   test('keeps its run as an explicit plan', () =>
     expect(run(false, { plan: readFailure(replay).plan })).rejects.toThrow('The given plan fails'))
 })

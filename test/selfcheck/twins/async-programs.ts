@@ -7,14 +7,20 @@ import type { Sim } from 'lightcone/inline'
 /** @param endFaults Resolves when the faults have ended, and the nodes are back. */
 type AsyncProgram = (sim: Sim, hasBug: boolean, endFaults: () => Promise<void>) => Promise<void>
 
-async function retry(sim: Sim, task: () => Promise<unknown>): Promise<void> {
-  while (
-    await task().then(
-      () => false,
-      () => true,
-    )
-  )
-    await sim.sleep(ms(200))
+/** Dense faults may let no attempt through until the test runs out of time, so this ends them. */
+async function retry(
+  sim: Sim,
+  endFaults: () => Promise<void>,
+  task: () => Promise<unknown>,
+): Promise<unknown> {
+  for (let attempt = 0; attempt < 5; attempt++)
+    try {
+      return await task()
+    } catch {
+      await sim.sleep(ms(200))
+    }
+  await endFaults()
+  return task()
 }
 
 /** A failed call leaves a flag set. A fault of the last call fails the same assertion. */
@@ -55,7 +61,7 @@ const lostUpdate: AsyncProgram = async (sim, hasBug, endFaults) => {
       ? sim.call('s', { type: 'put', items: [...new Set([...(await get()), item])] })
       : sim.call('s', { type: 'add', item })
   for (const item of ['a', 'b', 'c']) {
-    await retry(sim, () => add(item))
+    await retry(sim, endFaults, () => add(item))
     await sim.sleep(ms(10))
   }
   await endFaults()
@@ -71,7 +77,7 @@ const doubleCount: AsyncProgram = async (sim, hasBug, endFaults) => {
     }),
   )
   for (const message of hasBug ? Array(6).fill({ add: 1 }) : [{ total: 6 }]) {
-    await retry(sim, () => sim.call('s', { type: 'count', ...message }))
+    await retry(sim, endFaults, () => sim.call('s', { type: 'count', ...message }))
     await sim.sleep(ms(100))
   }
   await endFaults()
