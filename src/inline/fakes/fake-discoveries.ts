@@ -16,7 +16,7 @@ interface RepeatableRun {
 
 /** What a method does once its signal has fired. `reason` is that of the signal. */
 export type AbortReaction =
-  | { readonly kind: 'ignores' | 'resolves' }
+  | { readonly kind: 'ignores' | 'resolves' | 'reads another field' }
   | { readonly kind: 'rejects'; readonly error: unknown; readonly reason: unknown }
 
 /** What a test's runs have shown about its fakes' methods, classes and surviving state. */

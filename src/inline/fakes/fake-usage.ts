@@ -60,6 +60,15 @@ export function listSynchronousFakes(hasCalls: ReadonlyMap<string, boolean>): Di
     }))
 }
 
+/** The fake may leave out the signal for brevity, or because the real API ignores it. */
+export function noteIgnoredSignal(call: string): void {
+  emitDiagnostic({
+    code: 'ignored-signal',
+    subject: call,
+    message: `lightcone rejected a call of ${call} when its signal fired, although the running method did not react. If the real API takes that signal, handle it in the fake. If not, your code must not rely on it: remove it in a wrapper (see docs/fake-rules.md#signals).`,
+  })
+}
+
 /** Warns of a method that has run at once, but was probably meant to be a call. */
 export function warnOfMissedCall(method: object, result: unknown, member: string): void {
   if (result === undefined && isMock(method) && !Object(method).getMockImplementation?.())

@@ -33,6 +33,8 @@ export const diagnosticCodes = {
     'Your code changed an object that a fake holds and that cannot be copied, so the change needed no call.',
   'unchecked-row':
     'Your code changed an object that a fake holds, and lightcone cannot tell whether that needed a save.',
+  'ignored-signal':
+    'A call was aborted while its fake ran on without reacting, so the pass assumes that the real API takes the signal.',
   'unloaded-module': 'No run loaded a module that a fake replaces, so its key may be misspelt.',
   'synchronous-fake':
     'The methods of a fake returned no native promise, so they took effect at once, without delays or faults.',
@@ -89,6 +91,7 @@ export const noteCodes: readonly DiagnosticCode[] = [
   'swallowed-error',
   'unchecked-row',
   'unloaded-module',
+  'ignored-signal',
   'skipped-fault',
   'stale-replay',
   'passing-replay',

@@ -399,3 +399,31 @@ test('a failure survives a probe that only its shrinking needs', async () => {
   await expect(runOnce(body)).rejects.toThrow(/^planted/)
   expect(hasProbed).toBe(true)
 })
+
+test('a signal under another name than the method reads has no effect', () =>
+  runOnce(async (sim) => {
+    const api = sim.fake('api', {
+      strict: async ({ abortSignal }: Record<string, AbortSignal>) => wait(1_000, abortSignal),
+      lenient: async ({ abortSignal, signal }: Record<string, AbortSignal>) =>
+        wait(1_000, abortSignal ?? signal),
+    })
+    for (const time of [0, 500]) {
+      expect(await api.strict({ signal: abortAfter(time) })).toBe('done')
+      await expect(api.strict({ abortSignal: abortAfter(time) })).rejects.toThrow('aborted')
+      await expect(api.lenient({ signal: abortAfter(time) })).rejects.toThrow('aborted')
+    }
+  }))
+
+test('only a running method that ignores its signal gets a note', async () => {
+  const run = (method: (signal: AbortSignal) => Promise<unknown>, time: number) =>
+    runOnce(
+      (sim) => expect(sim.fake('api', { method }).method(abortAfter(time))).rejects.toThrow(),
+      {
+        ...slowNetwork,
+        diagnostics: { 'ignored-signal': 'error' },
+      },
+    )
+  await expect(run(async () => sleep(100), 350)).rejects.toThrow('[ignored-signal:api.method]')
+  await run(async () => sleep(100), 450)
+  await run(async (signal) => wait(100, signal), 350)
+})

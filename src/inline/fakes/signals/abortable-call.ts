@@ -5,13 +5,14 @@
 
 import { isObject } from '../../../simulator/data/kind.ts'
 import type { AbortReaction } from '../fake-discoveries.ts'
+import { noteIgnoredSignal } from '../fake-usage.ts'
 import type { MethodUse } from '../method-use.ts'
 import { findClosingMethod, ignoreRejection, startsSession } from '../sessions.ts'
 import type { ConnectedFake } from '../value-transfer.ts'
 import { type Method, mayBeRow } from '../values.ts'
 import { createAbortError } from './abort-error.ts'
 import { awaitReaction, ignoresSignal, repeatMethod, startProbe } from './abort-probe.ts'
-import { canReadSignal } from './signal-arguments.ts'
+import { canReadSignal, listSignalFields, watchSignalFields } from './signal-arguments.ts'
 import { SignalUse, watchSignal } from './signal-use.ts'
 
 interface Rejection {
@@ -24,6 +25,8 @@ export class AbortableCall {
   private readonly fake: ConnectedFake
   private readonly use: MethodUse
   private readonly name: string
+  /** The calls with one key share their reactions. */
+  private readonly key: string
   private readonly signal: AbortSignal
   /** The method, or the query that is awaited. */
   private readonly target: object
@@ -48,6 +51,7 @@ export class AbortableCall {
     this.fake = fake
     this.use = use
     this.name = `${fake.name}.${name}`
+    this.key = `${this.name}(${listSignalFields(use.args).join()})`
     this.signal = use.signal!
     this.target = target
     this.apply = apply
@@ -55,7 +59,7 @@ export class AbortableCall {
 
   /** Call it before the request is sent. If it returns a rejection, send none. */
   start(): Promise<never> | undefined {
-    const requested = this.fake.context.discoveries.requestedProbes.get(this.name)
+    const requested = this.fake.context.discoveries.requestedProbes.get(this.key)
     if (requested && !this.fake.context.run.isDiscovery)
       this.findOrProbe(this.nameProbe('first call', requested), () => this.repeat(requested))
     const rejection = this.signal.aborted ? this.chooseRejection() : undefined
@@ -79,13 +83,12 @@ export class AbortableCall {
   /** Handles the request on the fake's node. */
   run(execute: () => Promise<unknown>): Promise<unknown> {
     const { signal, rejection } = this
-    if (!this.canReadSignal()) return execute()
     if (rejection?.isForMethod && this.use.args.some((value) => typeof value === 'function'))
       return Promise.reject(rejection.error)
     const signalUse = new SignalUse(signal, this.fake.pool.server!)
     // Without the delay of the request, the listeners would have been added in time.
     signalUse.callsLateListeners = signal.aborted && this.isPending
-    const outcome = signalUse.observe(execute)
+    const outcome = this.canReadSignal() ? signalUse.observe(execute) : execute()
     this.execution = { signalUse, outcome }
     this.phase = 'method'
     outcome.catch((error) => {
@@ -107,6 +110,7 @@ export class AbortableCall {
     if (rejection === undefined) return
     this.isPending = false
     this.rejection = rejection
+    if (this.phase === 'method' && !rejection.isForMethod) noteIgnoredSignal(this.name)
     this.rejectCall(rejection.error)
   }
 
@@ -121,7 +125,7 @@ export class AbortableCall {
     if (this.hasGranted() && this.execution?.signalUse.isUsed) return undefined
     if (this.phase === 'method' && this.isLeftToMethod()) return undefined
     const reaction = this.findInitialReaction()
-    if (reaction === undefined || reaction.kind === 'resolves') return undefined
+    if (reaction?.kind !== 'rejects' && reaction?.kind !== 'ignores') return undefined
     const isForMethod = reaction.kind === 'rejects'
     if (isForMethod && this.hasGranted()) return undefined
     const owners = [this.target, use.access.receiver ?? fake.root, fake.root]
@@ -169,15 +173,21 @@ export class AbortableCall {
     const name = this.nameProbe('first call')
     const reaction = discoveries.abortReactions.get(name)
     if (reaction === undefined && !run.isProbe) {
-      discoveries.requestedProbes.set(this.name, AbortSignal.abort(this.signal.reason))
+      discoveries.requestedProbes.set(this.key, AbortSignal.abort(this.signal.reason))
       run.refuse(discoveries.requestRestart(name))
     }
     if (reaction?.kind !== 'ignores') return reaction
     return this.findOrProbe(this.nameProbe(this.phase), () => this.repeat(this.signal))
   }
 
-  private repeat(fired: AbortSignal): Promise<AbortReaction> {
-    return repeatMethod(this.apply, () => new SignalUse(this.signal, this.fake.pool.server!, fired))
+  private async repeat(fired: AbortSignal): Promise<AbortReaction> {
+    const { signal, fake, use } = this
+    const readsAnotherField = watchSignalFields(use.args, signal)
+    const reaction = await repeatMethod(
+      this.apply,
+      () => new SignalUse(signal, fake.pool.server!, fired),
+    )
+    return readsAnotherField() ? { kind: 'reads another field' } : reaction
   }
 
   private findOrProbe(
@@ -199,7 +209,7 @@ export class AbortableCall {
 
   /** A driver may have one error for a timeout, and another for a cancellation. */
   private nameProbe(probe: string, { reason } = this.signal): string {
-    return `how ${this.name} handles ${Object(reason).name ?? 'an abort'} (${probe})`
+    return `how ${this.key} handles ${Object(reason).name ?? 'an abort'} (${probe})`
   }
 }
 
