@@ -9,8 +9,13 @@ import {
   createProgressLog,
   readRealClockMs,
 } from '../programs/progress-log.ts'
+import { escapeForTerminal } from '../simulator/data/format.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
-import { formatMessageSuffix, getErrorText } from '../simulator/trace/violation-text.ts'
+import {
+  conformanceErrorName,
+  formatMessageSuffix,
+  getErrorText,
+} from '../simulator/trace/violation-text.ts'
 
 const messageLengthMax = 200
 
@@ -30,8 +35,11 @@ export function announceFailure(
     property === noCrash.name
       ? getErrorText({ message })
       : `${property} is violated${formatMessageSuffix({ property, message })}`
+  const text = violation.startsWith(conformanceErrorName)
+    ? escapeForTerminal(violation).replaceAll('\n', '\n  ')
+    : truncateLine(violation, messageLengthMax)
   const lines = [
-    `lightcone: '${title}' fails: ${truncateLine(violation, messageLengthMax)}`,
+    `lightcone: '${title}' fails: ${text}`,
     origin,
     path === undefined ? '' : `Until it is shrunk, it is stored in ${path}.`,
   ]
@@ -63,6 +71,9 @@ export function createProgressPrinter(
   ...clockAndOutput: Parameters<typeof createProgressLog>
 ): (size: PlanSize, trials: number) => void {
   const showProgress = createProgressLog(...clockAndOutput)
-  return ({ faults }, trials) =>
-    showProgress(() => `shrinking a failure; plans tried: ${trials}, faults left: ${faults}`)
+  return ({ faults, operations }, trials) =>
+    showProgress(
+      () =>
+        `shrinking a failure; plans tried: ${trials}, faults left: ${faults}${operations > 0 ? `, operations left: ${operations}` : ''}`,
+    )
 }

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { afterAll, expect, test } from 'vitest'
 import { listEpisodes } from '../../src/inline/suites/key-value/episodes.ts'
 import { BuiltCommand } from '../cli/built-command.ts'
 import { extractExamples } from './examples.ts'
@@ -12,6 +12,9 @@ const page = readManual().find(({ path }) => path === 'docs/key-value.md')!
 const readExample = (name: string) => readFileSync(`examples/key-value/${name}`, 'utf8')
 const blocks = [{ info: 'js server.mjs', text: readExample('server.mjs') }, ...page.blocks]
 const [broken, fixed] = extractExamples({ ...page, blocks }, 'cumulative')
+const project = new BuiltCommand()
+
+afterAll(() => project.remove())
 
 test('the guide shows the shipped adapter, and lists every episode', () => {
   expect(broken.files['check.mjs']).toBe(readExample('check.mjs'))
@@ -19,8 +22,6 @@ test('the guide shows the shipped adapter, and lists every episode', () => {
 })
 
 test('the example fails as shown, and its fix passes the saved failure', { tags: 'slow' }, () => {
-  const project = new BuiltCommand()
-  onTestFinished(() => project.remove())
   const { folder, main } = project
   mkdirSync(join(folder, 'node_modules'))
   symlinkSync(resolve(main, '../../..'), join(folder, 'node_modules/lightcone'), 'junction')
@@ -29,7 +30,10 @@ test('the example fails as shown, and its fix passes the saved failure', { tags:
     project.write('check.mjs', files['check.mjs'].replace('title:', `${options}title:`))
     return spawnSync(process.execPath, ['check.mjs'], { cwd: folder, encoding: 'utf8' })
   }
-  expectExcerpt(run(broken).stderr, blocks.find(({ info }) => info === 'text failure')!.text)
+  const report = run(broken).stderr
+  expectExcerpt(report, blocks.find(({ info }) => info === 'text failure')!.text)
+  // Before shrinking, at the top of the report, and at its end.
+  expect(report.match(/No single copy/g)).toHaveLength(3)
   const { status, stdout, stderr } = run(fixed, "seeds: 2, diagnostics: 'error', ")
   expect(status, stderr).toBe(0)
   expectExcerpt(stdout, fixed.output)

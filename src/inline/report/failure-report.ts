@@ -30,6 +30,7 @@ import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
+import { conformanceErrorName } from '../../simulator/trace/violation-text.ts'
 import { listLoadedFiles } from '../../testing/exported-scenarios.ts'
 import type { ReportOptions } from '../../testing/failure-options.ts'
 import { announceFailure, createProgressPrinter } from '../../testing/shrinking-progress.ts'
@@ -54,6 +55,9 @@ import { findOverrun, type Overrun } from './time-limit.ts'
 
 /** Keeps the report of a stack overflow short. */
 const printedFramesMax = 100
+
+/** After a longer timeline, the opening of a suite's report has scrolled away, and is repeated. */
+const stepsPerScreen = 20
 
 const wholeOutputLinesMax = 500
 const repetitionsMax = 5
@@ -237,6 +241,7 @@ function createError(
   const faultList =
     (failingTrials !== undefined || state.knownFailures.size > 0) &&
     describeFailingFaults(failingTrials ?? [], control.faultLog.entries)
+  const isRepeated = error.name === conformanceErrorName && overview.steps.length > stepsPerScreen
   const message = [
     error.message,
     overrun?.advice,
@@ -245,6 +250,7 @@ function createError(
     ...details,
     faultList,
     notes.join('\n'),
+    isRepeated && `In short, ${error.message}`,
   ]
     .filter(Boolean)
     .join('\n\n')

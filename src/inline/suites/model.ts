@@ -1,3 +1,5 @@
+import { conformanceErrorName } from '../../simulator/trace/violation-text.ts'
+
 /** What a suite knows of one problem. It sees each request, acknowledgement and read of a run. */
 export interface Model {
   /** Whether the item has been submitted. */
@@ -18,5 +20,5 @@ export interface Model {
 /** Without a stack, an error's first line identifies it, so shrinking keeps the property. */
 export function createViolation(property: string, details: string): Error {
   const error = new Error(`'${property}' is violated.\n${details}`)
-  return Object.assign(error, { name: 'ConformanceError', stack: '' })
+  return Object.assign(error, { name: conformanceErrorName, stack: '' })
 }

@@ -1,6 +1,9 @@
 import { escapeForTerminal } from '../data/format.ts'
 import { findUserFrames, type StackFrame } from '../kernel/stack-frames.ts'
 
+/** The error of a suite for real code. Its message is a short account of the whole failure. */
+export const conformanceErrorName = 'ConformanceError'
+
 interface ViolationText {
   readonly property: string
   readonly message: string
@@ -50,6 +53,7 @@ export function describeThrow(violation: {
   const where = frame === undefined ? '' : ` at ${frame.location}`
   if (violation.thrownBy) return `the check of ${violation.thrownBy}${where} fails`
   const name = /\b\w*Error\b/.exec(violation.message)?.[0] ?? 'error'
+  if (name === conformanceErrorName) return "the suite's check fails"
   return isFailedAssertion(violation) ? `the assertion${where} fails` : `uncaught ${name}${where}`
 }
 

@@ -1,4 +1,4 @@
-import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
+import { formatTime, type Micros, ms } from '../../../simulator/kernel/time.ts'
 import { createViolation } from '../model.ts'
 import { isProgrammingError } from '../replica-nodes.ts'
 import { type Client, describeError } from './client.ts'
@@ -17,6 +17,9 @@ const recoveryFactor = 10
 /** In timeouts: the time for every server to answer reads again, and the least wait for one reply. */
 const graceTimeouts = 10
 const replyTimeouts = 4
+
+/** So short a timeout, in a store that takes so many times as long, was meant as milliseconds. */
+const suspectTimeout = { below: ms(50), exceededBy: 100 }
 
 /** What one run demands of the store and of its adapter. Each method throws if that is not met. */
 export class StoreChecks {
@@ -82,7 +85,9 @@ export class StoreChecks {
   /** Tries each function of the adapter before any fault, so that its mistakes are not blamed on the store. */
   async requireWorkingAdapter(): Promise<void> {
     const { client, settings } = this
+    const startedAt = client.now
     const write = await this.requireWrite()
+    this.requirePlausibleTimeout(client.now - startedAt)
     const read = await this.poll(
       (server) => client.send('get', server, write.key),
       ({ result }) => result === write.value,
@@ -159,6 +164,14 @@ export class StoreChecks {
       silentBefore = silent
       await client.sleep((Math.max(timeout, waited) * (1 + Math.random())) / 4)
     }
+  }
+
+  private requirePlausibleTimeout(timeToWrite: Micros): void {
+    const { timeout } = this.settings
+    if (timeout < suspectTimeout.below && timeToWrite > suspectTimeout.exceededBy * timeout)
+      throw this.client.refuse([
+        `The option timeout is ${formatTime(timeout)}, but the first write took ${formatTime(timeToWrite)}. Times are in µs: did you mean ms(${timeout})?`,
+      ])
   }
 
   private requireSafety(key: string): void {

@@ -64,6 +64,11 @@ describe('a mistake in the adapter is a usage error', () => {
     expect(error.name).toBe('UsageError')
   })
 
+  it('a timeout in milliseconds', async () => {
+    const error = await fail(createSingleCopyStore({ startUpMs: 3_000 }), { timeout: 5_000 })
+    expect(error.message).toContain('ms(5000)')
+  })
+
   it('servers that share memory', async () => {
     let shared: Map<string, string>
     const adapter = {
