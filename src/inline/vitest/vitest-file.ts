@@ -53,11 +53,11 @@ function runWithoutTests(hook: () => void): void {
   }
 }
 
-function describeTest(test: Task): DeclaredTest {
+function describeTest(task: Task): DeclaredTest {
   return {
-    name: test.name,
-    title: getTitle(test),
-    hasPassed: test.result?.state === 'pass' && !test.fails,
-    hasCalled: test.concurrent === true || hasNamedCall(test),
+    name: task.name,
+    title: getTitle(task),
+    hasPassed: task.result?.state === 'pass' && !task.fails,
+    hasCalled: task.concurrent === true || hasNamedCall(task),
   }
 }
