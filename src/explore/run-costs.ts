@@ -7,6 +7,7 @@
 
 import { getEventCost } from '../simulator/simulation/scenario/event-cost.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { isInlineTest } from './systematic/base-plan.ts'
 
 /** The fixed cost of one run, in events. */
 export const runOverheads = {
@@ -29,11 +30,14 @@ export const objectsPerEvent = 25
 
 /** Naming and steering the step of a handler costs about this many events of a plain run. */
 const plainEventsPerSteeredEvent = 10
+/** A steered event of async code costs this many of a handler. */
+const asyncEventCost = 4
 
 /**
  * Returns the factor by which the budgets of steering and slicing weight an event. They are counted in
  * steered events, beside which the round trip to an external node weighs less than in a plain run.
  */
 export function getSteeredEventCost(scenario: Scenario): number {
-  return Math.max(1, getEventCost(scenario) / plainEventsPerSteeredEvent)
+  const costMin = isInlineTest(scenario) ? asyncEventCost : 1
+  return Math.max(costMin, getEventCost(scenario) / plainEventsPerSteeredEvent)
 }

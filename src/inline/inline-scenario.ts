@@ -4,6 +4,7 @@
 // the microtask queue.
 
 import type { Property } from '../simulator/checkers/property.ts'
+import type { Change } from '../simulator/data/change.ts'
 import { clone } from '../simulator/data/clone.ts'
 import { mapValues } from '../simulator/data/collections.ts'
 import { equal } from '../simulator/data/equal.ts'
@@ -17,6 +18,7 @@ import type { NodeDefinition, NodeSpec } from '../simulator/node/definition.ts'
 import { getContents } from '../simulator/node/envelope.ts'
 import type { NodeInstance } from '../simulator/node/instance/node-instance.ts'
 import { terminationTimer } from '../simulator/node/runtime-fault-kinds.ts'
+import type { TimerIdentity, TimerRequest } from '../simulator/node/timer-identity.ts'
 import { ignoreAsyncWork } from '../simulator/simulation/isolation/async-work.ts'
 import { defaultContinuations } from '../simulator/simulation/loop/real-code-loops.ts'
 import type { SimulatedEnvironment } from '../simulator/simulation/loop/simulated-environment.ts'
@@ -41,12 +43,15 @@ import { hideCallsOfEarlierRuns } from './globals/spies.ts'
 import { shareProgramsBetweenRuns } from './programs/body-programs.ts'
 import { describeBusyConnections, realClientCheck } from './real-sockets/real-client-check.ts'
 import { getDescriber, NodeDescriber } from './report/node-describer.ts'
+import { ObjectSnapshot } from './report/object-snapshot.ts'
 import {
   identifyAwait,
   listPendingAwaits,
   type PendingAwait,
   trackAwaits,
 } from './report/pending-awaits.ts'
+import { listSnapshotChanges } from './report/snapshot-changes.ts'
+import { TimerModels } from './report/timer-models.ts'
 import { summarizeValue } from './report/value-summary.ts'
 import { trackAsyncSources } from './run/async-sources.ts'
 import { trackContinuations } from './run/continuations.ts'
@@ -115,6 +120,7 @@ export class InlineScenario {
   requiredAwaits: readonly string[] = []
   /** The wait that new runs prolong. */
   longerWait: LongerWait | null = null
+  readonly timerModels = new TimerModels()
   private readonly test: InlineTest
   private readonly runs = new WeakMap<object, TestRun>()
   private readonly programs = shareProgramsBetweenRuns(
@@ -234,7 +240,9 @@ export class InlineScenario {
     const definition = {
       ...base.definition,
       ...(isTest && { isDriver: true }),
-      ...(kind === 'fake' && { isFake: true }),
+      ...(kind === 'fake'
+        ? { isFake: true }
+        : { identifyTimer: this.identifyTimer.bind(this), watchValue: this.watchValue.bind(this) }),
       isReal: true,
       isInline: true,
       steady: () => true,
@@ -246,6 +254,23 @@ export class InlineScenario {
       timeout: Object.assign(new Map(), { get: createTimerHandler, has: () => true }),
     }
     return { kind, definition: definition as unknown as NodeDefinition, options: {} }
+  }
+
+  private getIncarnation({ environment, id }: NodeInstance): Incarnation {
+    return this.runs.get(environment)!.incarnations.get(id)!
+  }
+
+  private watchValue(instance: NodeInstance): () => Change[] {
+    const takeSnapshot = () => new ObjectSnapshot(this.getIncarnation(instance).result?.value)
+    const before = takeSnapshot()
+    return () => listSnapshotChanges(before, takeSnapshot(), new Set())
+  }
+
+  private identifyTimer(instance: NodeInstance, timer: TimerRequest): TimerIdentity {
+    const identity = this.getIncarnation(instance).identifyTimer(timer)
+    // An interval repeats its delay without drawing again.
+    if (timer.name !== 'setTimeout' || timer.word === undefined) return identity
+    return { ...identity, model: this.timerModels.observe(identity.name, timer.word, timer.delay) }
   }
 
   private boot(instance: NodeInstance, variant: Variant): void {

@@ -66,7 +66,7 @@ interface Slice {
  * suppressed, but not with any of these suppressed.
  *
  * If the budget runs out, the result is a superset. It has no events for liveness properties,
- * which also fail with no events at all, for real code, for very long runs, if suppressed messages
+ * which also fail with no events at all, for real code without steps, for very long runs, if suppressed messages
  * alone could cause the violation, and if it does not recur when messages are copied.
  * @param scenario The scenario, restricted to the violated property.
  * @param vitals Progress counters shared with a watchdog thread.
@@ -83,11 +83,14 @@ export function computeCausalSlice(
   readFields: readonly string[] = [],
 ): Slice {
   if (scenario.holds.some(({ type }) => type === 'eventually')) return { obstacle: 'liveness' }
-  if (listPrograms(scenario).length > 0) return { obstacle: 'real code' }
+  const isRealCode = listPrograms(scenario).length > 0
+  if (isRealCode && !supportsSteps(scenario, violation)) return { obstacle: 'real code' }
   if (events.length > runLengthMax) return { obstacle: 'length' }
   if (stop()) return { obstacle: 'budget' }
   const result = computeStepSlice(scenario, plan, events, violation, { vitals, stop, readFields })
   if (typeof result !== 'string') return { events: result, obstacle: null }
+  // The changes of real code cannot be rolled back.
+  if (isRealCode) return { obstacle: result }
   return {
     events: minimizeEvents(scenario, plan, events, violation, { vitals, stop }),
     obstacle: result,
@@ -153,7 +156,7 @@ function computeStepSlice(
   options: Omit<SliceOptions, 'budget'>,
 ): ReadonlySet<number> | SliceObstacle {
   if (dependsOnEnd(scenario, violation)) return 'final check'
-  if (!supportsSteps(scenario)) return 'real code'
+  if (!supportsSteps(scenario, violation)) return 'real code'
   const recorded = trackSteps(scenario, plan, options.vitals)
   if (typeof recorded === 'string') return recorded
   const steps = recorded.steps.filter(({ kind }) => kind !== 'boot')

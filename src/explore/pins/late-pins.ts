@@ -7,6 +7,7 @@ import { settlingTime } from '../../simulator/simulation/loop/driver-control.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { formatPinKey, type Pin } from '../../simulator/simulation/transport/pinned-network.ts'
+import { isInlineTest } from '../systematic/base-plan.ts'
 import { findExcess, type LinkTraits } from './link-table.ts'
 
 export interface FaultsEnd {
@@ -17,9 +18,8 @@ export interface FaultsEnd {
 }
 
 /** Whether the faults may have ended by some time of a run. */
-export function mayEndFaults({ healAt, nodes }: Scenario, time: Micros): boolean {
-  if (healAt !== null && healAt <= time) return true
-  return Object.values(nodes).some(({ definition }) => definition.isDriver)
+export function mayEndFaults(scenario: Scenario, time: Micros): boolean {
+  return (scenario.healAt !== null && scenario.healAt <= time) || isInlineTest(scenario)
 }
 
 /** @param healedAt When a run has healed its faults. */

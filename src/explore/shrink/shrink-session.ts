@@ -227,7 +227,7 @@ export class ShrinkSession {
     const { stop = () => false, stopSteering = stop, vitals } = this.options
     const { fraction, min } = steeringBudget
     const budget = Math.max(min, fraction * trials.cost)
-    const options = { budget, stop: stopSteering, vitals }
+    const options = { budget, violation: this.violation, stop: stopSteering, vitals }
     const steered = minimizeSteps(this.declared, this.best.plan, trials.property, options)
     // Steering copies messages, which a node that mutates them would notice.
     const run = steered && this.createRunner(steered.plan).run(steered.plan)

@@ -26,12 +26,18 @@ export function recordSteps(
   return typeof recorded === 'string' ? null : recorded
 }
 
+/** An invariant may apply only once the body of its test has got somewhere, or has ended the faults. */
+function mayPresupposeProgress({ scenario, violations, components }: Simulation): boolean {
+  const isBrokenByBody = scenario.nodes[violations[0]?.node ?? '']?.definition.isDriver === true
+  return isBrokenByBody || components.transmission.faultsStoppedAt !== null
+}
+
 /** Like `recordSteps`, but says why a run has no list of steps. */
 export function trackSteps(
   scenario: Scenario,
   plan: Plan,
   vitals?: Int32Array,
-): RecordedSteps | UntrackedFeature {
+): RecordedSteps | UntrackedFeature | 'final check' {
   const tracker = new StepTracker()
   const simulation = new Simulation(scenario, {
     ...(vitals && { vitals }),
@@ -50,6 +56,7 @@ export function trackSteps(
   tracker.attach(simulation)
   const run = simulation.run()
   if (tracker.untracked !== null) return tracker.untracked
+  if (mayPresupposeProgress(simulation)) return 'final check'
   const sent = new Map<string, SentMessage>()
   for (const each of run.sent!) {
     const tracked = tracker.messages.get(each.message)

@@ -24,6 +24,8 @@ interface SliceRunOptions {
   readonly completesAllWork?: boolean
   /** Is given the effects of each step. */
   readonly onStep?: (step: Step, effects: StepEffects) => void
+  /** Whether those include the variables and the source lines of async code, which is slow. */
+  readonly isDescribed?: boolean
   readonly vitals?: Int32Array | undefined
 }
 
@@ -44,7 +46,7 @@ export class SliceRun {
     scenario: Scenario,
     { pins: _pins, timers: _timers, ...plan }: Plan,
     steps: readonly Step[],
-    { firesUnlisted, completesAllWork = false, onStep, vitals }: SliceRunOptions = {},
+    { firesUnlisted, completesAllWork = false, onStep, isDescribed, vitals }: SliceRunOptions = {},
   ) {
     // A boot or a job has neither copies nor stand-ins, so its name identifies its step.
     const byKey = groupBy(
@@ -86,6 +88,7 @@ export class SliceRun {
     })
     this.simulation.components.workScheduler.isManual = !completesAllWork
     this.tracker.attach(this.simulation)
+    if (isDescribed) this.changes.addDescribers(this.simulation.hosts)
   }
 
   /** The work so far, in events. */
@@ -121,11 +124,11 @@ export class SliceRun {
     return {
       handle: (instance, event, proceed) => {
         sends = []
-        const changes = this.changes.record(instance, () =>
+        const effects = this.changes.record(instance, () =>
           tracker.handle(instance, event, proceed),
         )
         const step = this.requested.get(tracker.taken.at(-1)!.input)
-        if (step !== undefined) onStep(step, { changes, sends: [...sends] })
+        if (step !== undefined) onStep(step, { ...effects, sends: [...sends] })
       },
       send(sender, to, name, message, call) {
         sends.push(`${to} ${name}`)
@@ -147,11 +150,17 @@ export class SliceRun {
   private fire(step: Step): void {
     const { tracker } = this
     const { localNow } = tracker.getInstance(step.node)
-    const timer = tracker
-      .listArmedTimers(step.node)
-      .find(({ name, keyHash }) => name === step.name && keyHash === step.keyHash)
+    const armed = tracker.listArmedTimers(step.node).filter(({ name }) => name === step.name)
+    // The keys of async code shift when steps are omitted.
+    const timer =
+      armed.find(({ role, key }) => role !== undefined && key === toStepKey(step)) ??
+      armed.find(
+        ({ role = 'callback', keyHash }) => role === 'callback' && keyHash === step.keyHash,
+      )
     if (timer === undefined) return
-    if (timer.cause !== step.cause && localNow < timer.setAtLocal + timer.delayMin) return
+    // The range of async code is only inferred, so its timer never fires before its own delay.
+    const delayMin = timer.draw?.delay ?? timer.delayMin
+    if (timer.cause !== step.cause && localNow < timer.setAtLocal + delayMin) return
     this.requested.set(timer, step)
     tracker.expire(timer)
   }

@@ -26,11 +26,12 @@ import type { Violation } from '../../simulator/simulation/properties/violation.
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { getSteeredEventCost, runOverheads } from '../run-costs.ts'
 import { SilenceTest } from '../shrink/silence.ts'
+import { isInlineTest } from '../systematic/base-plan.ts'
 import type { RecordedSteps } from './record-steps.ts'
 import { listLikelyRemovals, removeChunks, removeWithMessages } from './reduce-steps.ts'
 import { SliceRun } from './slice-run.ts'
 import { dependsOnEnd, needsCause, type Step, toStepKey } from './step.ts'
-import { hasSameEffects, type StepEffects } from './step-effects.ts'
+import { hasSameEffects, listDifferingFields, type StepEffects } from './step-effects.ts'
 
 export interface SliceOptions {
   /** The most work, in events. If it runs out, the slice is sufficient but not minimal. */
@@ -56,6 +57,9 @@ export interface SliceOptions {
  */
 type OtherTimers = 'none' | 'recorded' | 'recorded and fixed' | 'prevented'
 
+/** How often the slice of async code is sought, each time with the steps that the last one lacked. */
+const roundsMax = 3
+
 /**
  * Returns the slice, with all boots; `null` if not even all steps reproduce the violation, or
  * if omitting steps could cause it.
@@ -77,30 +81,57 @@ export function sliceSteps(
   const [violation] = recorded.run.violations
   if (violation === undefined || dependsOnEnd(scenario, violation)) return null
   const checker = new SliceChecker(scenario, recorded, readFields, vitals)
-  let slice = recorded.steps
-  if (checker.run(slice, 'none')?.length !== slice.length) return null
+  const { steps } = recorded
+  if (checker.run(steps, 'none')?.length !== steps.length) return null
   silence ??= new SilenceTest(scenario, recorded.plan, violation, { stop, vitals })
-  if (!silence.allowsSlicing()) return slice
+  if (!silence.allowsSlicing()) return steps
   // The counterexamples of `verify` may have late timers.
   const guards: OtherTimers[] = [
-    checker.run(slice, 'recorded and fixed') ? 'recorded and fixed' : 'recorded',
+    checker.run(steps, 'recorded and fixed') ? 'recorded and fixed' : 'recorded',
   ]
-  if (isPrinted && checker.run(slice, 'prevented')) guards.unshift('prevented')
+  if (isPrinted && checker.run(steps, 'prevented')) guards.unshift('prevented')
+  const isStopped = ({ length }: readonly Step[]) =>
+    length <= lengthGoal ||
+    checker.cost * getSteeredEventCost(scenario) > budget ||
+    stop?.() === true
+  const required: Step[] = []
+  const hasRequired = (some: readonly Step[]) =>
+    checker.hasLastStep(some) && required.every((step) => some.includes(step))
+  const tryCandidate = (candidate: readonly Step[]) => {
+    const taken = hasRequired(candidate) ? checker.run(candidate, 'none') : null
+    if (taken === null || !hasRequired(taken)) return null
+    const suffices = guards.every((guard) => checker.run(taken, guard) !== null)
+    return suffices && (!isPrinted || checker.keepsEffects(taken)) ? taken : null
+  }
+  // Reading the variables of async code is too slow for each candidate, so only a result is checked.
+  for (let round = 0; round < roundsMax; round++) {
+    const slice = removeSteps(steps, isStopped, tryCandidate)
+    if (!isPrinted || !isInlineTest(scenario) || slice === steps) return slice
+    const missing = checker.listMissingSteps(slice)
+    if (missing === null) return slice
+    if (missing.length === 0) break
+    required.push(...missing)
+  }
+  return null
+}
+
+/** @param tryCandidate Returns those of the steps that occur, or `null` if they do not suffice. */
+function removeSteps(
+  steps: readonly Step[],
+  shouldStop: (slice: readonly Step[]) => boolean,
+  tryCandidate: (candidate: readonly Step[]) => readonly Step[] | null,
+): readonly Step[] {
+  let slice = steps
   const rejected = new Set<string>()
   const tryWithout = (removed: readonly Step[]) => {
     const candidate = removeWithMessages(slice, removed)
     const key = candidate.map(({ id }) => id).join()
-    if (rejected.has(key) || !checker.hasLastStep(candidate)) return false
-    const taken = checker.run(candidate, 'none')
-    const suffices = taken !== null && guards.every((guard) => checker.run(taken, guard) !== null)
-    if (suffices && (!isPrinted || checker.keepsEffects(taken))) slice = taken
-    else rejected.add(key)
-    return slice === taken
+    const taken = rejected.has(key) ? null : tryCandidate(candidate)
+    if (taken === null) rejected.add(key)
+    else slice = taken
+    return taken !== null
   }
-  const isStopped = () =>
-    slice.length <= lengthGoal ||
-    checker.cost * getSteeredEventCost(scenario) > budget ||
-    stop?.() === true
+  const isStopped = () => shouldStop(slice)
   const list = () => slice.filter(({ kind }) => kind !== 'boot')
   // A step whose messages or jobs are needed is needed too, so only the others are tried.
   const listLeaves = () => {
@@ -144,8 +175,8 @@ class SliceChecker {
   /** The hash of each step's message, from the first run, which has all steps. */
   private readonly messageHashes = new Map<Step, number>()
   private readonly hasher = new ValueHash(true)
-  /** The effects of the steps in the whole run. */
-  private effects: ReadonlyMap<Step, StepEffects> | undefined
+  /** The effects of the steps in the whole run, by whether it is described. */
+  private readonly effects = new Map<boolean, ReadonlyMap<Step, StepEffects>>()
 
   constructor(
     scenario: Scenario,
@@ -200,16 +231,44 @@ class SliceChecker {
 
   /** Whether each step of a slice has the effects that it has in the whole run. */
   keepsEffects(slice: readonly Step[]): boolean {
-    this.effects ??= this.recordEffects(this.recorded.steps)
-    return [...this.recordEffects(slice)].every(([step, effects]) =>
-      hasSameEffects(effects, this.effects!.get(step)!),
+    const whole = this.getWholeEffects(false)
+    return [...this.recordEffects(slice, false)].every(([step, effects]) =>
+      hasSameEffects(effects, whole.get(step)!),
     )
   }
 
-  private recordEffects(steps: readonly Step[]): Map<Step, StepEffects> {
+  /**
+   * The same test with the variables and source lines of async code. Returns `null` if the slice
+   * passes, and otherwise the omitted steps that may explain the differences.
+   */
+  listMissingSteps(slice: readonly Step[]): Step[] | null {
+    const whole = this.getWholeEffects(true)
+    const differing = [...this.recordEffects(slice, true)].filter(
+      ([step, effects]) => !hasSameEffects(effects, whole.get(step)!),
+    )
+    if (differing.length === 0) return null
+    const omitted = [...whole.keys()].filter((step) => !slice.includes(step))
+    return differing.flatMap(([step, effects]) => {
+      const fields = listDifferingFields(effects, whole.get(step)!)
+      const isWriter = (other: Step) =>
+        other.id < step.id &&
+        other.node === step.node &&
+        whole.get(other)!.changes.some(({ path }) => fields.includes(path[0]))
+      return omitted.findLast(isWriter) ?? omitted.find(({ id }) => id === step.cause) ?? []
+    })
+  }
+
+  private getWholeEffects(isDescribed: boolean): ReadonlyMap<Step, StepEffects> {
+    return getOrCreate(this.effects, isDescribed, () =>
+      this.recordEffects(this.recorded.steps, isDescribed),
+    )
+  }
+
+  private recordEffects(steps: readonly Step[], isDescribed: boolean): Map<Step, StepEffects> {
     const effects = new Map<Step, StepEffects>()
     const replay = new SliceRun(this.scenario, this.recorded.plan, steps, {
       onStep: (step, each) => effects.set(step, each),
+      isDescribed,
       vitals: this.vitals,
     })
     replay.execute(this.recorded.run.endedAt)

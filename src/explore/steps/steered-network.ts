@@ -2,12 +2,13 @@
 // it is lost, or arrives at some allowed time. A step may then bring it forward.
 
 import { appendTo, increment } from '../../simulator/data/collections.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { entryKinds } from '../../simulator/simulation/loop/event-list.ts'
 import type { Simulation } from '../../simulator/simulation/simulation.ts'
 import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
 import type { OutageLimiter } from '../guided/outage-limiter.ts'
+import { isInlineTest } from '../systematic/base-plan.ts'
 import { type Allowance, allowsArrivals, type SteeringLimits } from './steering-limits.ts'
 import type { Step } from './step.ts'
 import type { TrackedMessage } from './step-tracker.ts'
@@ -106,6 +107,7 @@ export class SteeredNetwork {
   /** Lists the pins that reproduce the run so far. */
   listPins(): Pin[] {
     const counts = new Map<string, number>()
+    const isInline = isInlineTest(this.simulation.scenario)
     return this.transits.flatMap(({ input, sentAt, arrivals, latency, allowance }) => {
       const { from, node: to } = input
       const nth = increment(counts, `${from} ${to}`)
@@ -114,6 +116,8 @@ export class SteeredNetwork {
       // A message that can still be in flight at the end need not be lost or late.
       if ((kept[0] ?? Infinity) > age && allowance.link.latencyMax > age)
         kept = [latency > age ? latency : allowance.link.latencyMax]
+      // Corrected code runs on, and nothing may still be held once its test has ended the faults.
+      else if (isInline && kept[0]! > age) kept = [Math.min(kept[0]!, age + ms(1))]
       return kept.length === 1 && kept[0] === latency ? [] : { from, to, nth, arrivals: kept }
     })
   }

@@ -44,6 +44,11 @@ export interface SteeringOptions {
 /** How often a step waits for a timer that is set again before it fires. */
 const timerAttemptsMax = 3
 
+function roundUpDelay({ draw }: TrackedTimer, delay: Micros): Micros {
+  const resolution = draw?.model.resolution ?? 1
+  return Math.ceil(delay / resolution) * resolution
+}
+
 export class SteeredRun {
   readonly tracker: StepTracker
   /** The timeouts whose timer was not set when their turn came. */
@@ -114,9 +119,7 @@ export class SteeredRun {
   /** Returns an ordinary plan with the decisions of the executed run. */
   toPlan(): Plan {
     const { plan, now, scenario } = this.simulation
-    const draws = new Map<NodeId, number[]>()
-    for (const step of this.tracker.taken)
-      for (const word of step.draws) appendTo(draws, step.input.node, word)
+    const draws = this.listDraws()
     const timers = this.listTimerPins()
     return {
       ...plan,
@@ -142,7 +145,8 @@ export class SteeredRun {
   }
 
   private get hasEnded(): boolean {
-    const { violations, events, scenario, now } = this.simulation
+    const { violations, events, scenario, now, components } = this.simulation
+    if (components.checker.isCompletedEarly) return true
     return violations.length > 0 || events >= scenario.events || now >= scenario.until
   }
 
@@ -187,7 +191,7 @@ export class SteeredRun {
     let delay = this.isListOver ? drawn : delayMax
     if (step !== undefined) {
       const dueAt = this.tracker.getInstance(node).clock?.read(step.at) ?? step.at
-      delay = Math.min(delayMax, Math.max(delayMin, dueAt - setAtLocal))
+      delay = Math.min(delayMax, Math.max(delayMin, roundUpDelay(timer, dueAt - setAtLocal)))
     }
     this.timerDelays.set(timer, delay)
     this.drawnDelays.set(timer, drawn)
@@ -282,6 +286,10 @@ export class SteeredRun {
     const delay = this.timerDelays.get(timer)!
     this.standIns.set(timer, step)
     this.advanceToTurn(step, toTime(timer.delayMin), toTime(delay))
+    if (timer.draw !== undefined)
+      this.advance(
+        toTime(Math.min(delay, roundUpDelay(timer, instance.localNow - timer.setAtLocal))),
+      )
     if (this.hasEnded || this.reached.has(step)) return false
     const elapsed = instance.localNow - timer.setAtLocal
     if (elapsed < timer.delayMin || !tracker.listArmedTimers(step.node).includes(timer)) return true
@@ -344,9 +352,24 @@ export class SteeredRun {
     this.simulation.runUntil(Math.max(time, this.simulation.now))
   }
 
+  /** A timer of async code is moved through its random number, so that the code computes the delay. */
+  private listDraws(): Map<NodeId, number[]> {
+    const byStep = new Map(this.tracker.taken.map((step) => [step, [...step.draws]]))
+    for (const [timer, delay] of this.timerDelays) {
+      if (timer.draw === undefined || delay === timer.draw.delay) continue
+      const { step, index, model } = timer.draw
+      byStep.get(step)![index] = model.redraw(step.draws[index]!, delay)
+    }
+    const draws = new Map<NodeId, number[]>()
+    for (const [{ input }, words] of byStep)
+      for (const word of words) appendTo(draws, input.node, word)
+    return draws
+  }
+
   private listTimerPins(): TimerPin[] {
     const factory = new TimerPinFactory()
     return [...this.timerDelays].flatMap(([timer, after]) => {
+      if (timer.role !== undefined) return []
       const pin = factory.next(timer.node, timer.name, timer.timerKey, after)
       return after === this.drawnDelays.get(timer) ? [] : { ...pin, staysInRange: true }
     })

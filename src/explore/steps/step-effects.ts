@@ -4,11 +4,14 @@
 import type { Change } from '../../simulator/data/change.ts'
 import { cloneGraph } from '../../simulator/data/clone.ts'
 import { equal } from '../../simulator/data/equal.ts'
+import type { EventDescriber } from '../../simulator/node/event-describer.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
 import { listStateChanges } from '../../simulator/trace/state-changes.ts'
 
 export interface StepEffects {
   readonly changes: readonly Change[]
+  /** For async code: where the code that ran was registered. */
+  readonly source?: string | undefined
   /** The recipient and the type of each message that it sent. */
   readonly sends: readonly string[]
 }
@@ -18,14 +21,27 @@ export interface StepEffects {
  * value may differ only if the old one does, which a report puts down to an omitted step.
  */
 export function hasSameEffects(a: StepEffects, b: StepEffects): boolean {
-  const isSame = (change: Change, other: Change) =>
-    change.kind === other.kind &&
-    equal(change.path, other.path) &&
-    (equal(change.after, other.after) || !equal(change.before, other.before))
   return (
+    a.source === b.source &&
     equal(a.sends, b.sends) &&
     a.changes.length === b.changes.length &&
-    a.changes.every((change) => b.changes.some((other) => isSame(change, other)))
+    a.changes.every((change) => hasChange(b, change))
+  )
+}
+
+/** Lists the top-level fields that a step changes differently in two runs. */
+export function listDifferingFields(a: StepEffects, b: StepEffects): unknown[] {
+  return [...a.changes, ...b.changes]
+    .filter((change) => !hasChange(a, change) || !hasChange(b, change))
+    .map(({ path }) => path[0])
+}
+
+function hasChange({ changes }: StepEffects, change: Change): boolean {
+  return changes.some(
+    (other) =>
+      change.kind === other.kind &&
+      equal(change.path, other.path) &&
+      (equal(change.after, other.after) || !equal(change.before, other.before)),
   )
 }
 
@@ -35,14 +51,29 @@ export class ChangeRecorder {
   /** Each node's state after its latest step. A restart replaces it. */
   private readonly snapshots = new Map<NodeInstance, { incarnation: number; state: object }>()
 
-  record(instance: NodeInstance, takeStep: () => void): Change[] {
+  private readonly describers = new Map<NodeInstance, EventDescriber | undefined>()
+
+  /** Must be called before the run starts. Only a describer sees the variables of async code. */
+  addDescribers(instances: readonly NodeInstance[]): void {
+    for (const instance of instances)
+      this.describers.set(instance, instance.spec.definition.createDescriber?.(instance))
+  }
+
+  record(instance: NodeInstance, takeStep: () => void): Omit<StepEffects, 'sends'> {
     const { incarnation } = instance
     const latest = this.snapshots.get(instance)
     const before = latest?.incarnation === incarnation ? latest.state : this.copyState(instance)
+    const describer = this.describers.get(instance)
+    const listValueChanges = describer ? undefined : instance.spec.definition.watchValue?.(instance)
     takeStep()
     const state = this.copyState(instance, before)
     this.snapshots.set(instance, { incarnation, state })
-    return listStateChanges(before, state)
+    const description = describer?.describeLatest?.()
+    const changes = description?.changes ?? listValueChanges?.() ?? []
+    return {
+      changes: [...listStateChanges(before, state), ...changes],
+      source: description?.source,
+    }
   }
 
   private copyState({ state }: NodeInstance, previous?: object): object {

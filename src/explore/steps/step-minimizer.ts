@@ -4,6 +4,7 @@
 // the bug needs from those that only shorten the run.
 
 import { sumBy } from '../../simulator/data/collections.ts'
+import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
@@ -40,6 +41,8 @@ import { isExpressibleAsSteps, type Step, type StepList, supportsSteps } from '.
 interface MinimizerOptions {
   /** The work in events that may be done without removing any step. */
   readonly budget: number
+  /** See `supportsSteps`. */
+  readonly violation?: Violation
   readonly stop: () => boolean
   readonly vitals: Int32Array | undefined
 }
@@ -75,7 +78,7 @@ export function minimizeSteps(
   options: MinimizerOptions,
 ): { readonly plan: Plan; readonly steering: Steering; readonly trials: number } | null {
   const scenario = restrictToProperty(selectVariant(declared, plan), property)
-  if (!supportsSteps(scenario) || options.stop()) return null
+  if (!supportsSteps(scenario, options.violation) || options.stop()) return null
   const start = recordSteps(scenario, pinNetwork(scenario, plan), options.vitals)
   if (start === null || start.run.violations.length === 0) return null
   const silence = new SilenceTest(scenario, start.plan, start.run.violations[0]!, {

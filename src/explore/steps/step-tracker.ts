@@ -5,6 +5,7 @@ import type { Micros } from '../../simulator/kernel/time.ts'
 import type { AnyMessage, Delay, NodeId } from '../../simulator/node/context.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
 import type { WorkItem } from '../../simulator/node/node-environment.ts'
+import type { DelayModel, TimerIdentity } from '../../simulator/node/timer-identity.ts'
 import type {
   InterceptedEvent,
   Interceptor,
@@ -25,13 +26,27 @@ export interface TrackedMessage extends StepName {
 export interface TrackedTimer extends StepName {
   readonly kind: 'timeout'
   readonly key: string
-  /** The key that the node gave it. */
+  /** The name and the key that the node gave it. */
+  readonly timerName: string
   readonly timerKey: string
   readonly setAt: Micros
   /** The same on the node's clock. */
   readonly setAtLocal: Micros
   readonly delayMin: Micros
   readonly delayMax: Micros
+  /** Only for async code. */
+  readonly role?: TimerIdentity['role']
+  /** For async code: the random number from which it computed the delay. */
+  readonly draw?: DelayDraw
+}
+
+interface DelayDraw {
+  readonly step: TakenStep
+  /** Among the draws of `step`. */
+  readonly index: number
+  /** What the code computed from it. */
+  readonly delay: Micros
+  readonly model: DelayModel
 }
 
 interface TrackedWork extends StepName {
@@ -83,6 +98,8 @@ export class StepTracker implements Interceptor {
   /** How many messages and timers of each name the current step has caused. */
   private readonly effectCounts = new Map<string, number>()
   private listedDraws: readonly number[] = []
+  /** The node that drew last, until that number has decided a delay. */
+  private unusedDrawOwner: NodeInstance | null = null
   private reservedDraws: ReadonlySet<number> | undefined
 
   constructor(list?: FollowedList) {
@@ -132,13 +149,18 @@ export class StepTracker implements Interceptor {
   /** Must be called by the run's timer policy. */
   onTimerSet(node: NodeId, name: string, timerKey: string, range: Delay): TrackedTimer {
     const instance = this.getInstance(node)
-    const timer = Object.assign(this.nameEffect('timeout', instance, node, name), {
-      keyHash: timerKey === '' ? 0 : hashText(timerKey),
+    const named = instance.spec.definition.identifyTimer
+      ? this.nameAsyncTimer(instance, name, timerKey, range as Micros)
+      : Object.assign(this.nameEffect('timeout', instance, node, name), {
+          keyHash: timerKey === '' ? 0 : hashText(timerKey),
+          delayMin: typeof range === 'number' ? range : range[0],
+          delayMax: typeof range === 'number' ? range : range[1],
+        })
+    const timer = Object.assign(named, {
+      timerName: name,
       timerKey,
       setAt: this.simulation.now,
       setAtLocal: instance.localNow,
-      delayMin: typeof range === 'number' ? range : range[0],
-      delayMax: typeof range === 'number' ? range : range[1],
     })
     this.timersByNode.get(node)!.set(`${name}\n${timerKey}`, timer)
     this.timers.push(timer)
@@ -164,9 +186,9 @@ export class StepTracker implements Interceptor {
   }
 
   /** Makes an armed timer due now. */
-  expire({ node, name, timerKey }: TrackedTimer): void {
+  expire({ node, timerName, timerKey }: TrackedTimer): void {
     const instance = this.getInstance(node)
-    const id = instance.timers.getId(name, timerKey)
+    const id = instance.timers.getId(timerName, timerKey)
     const { now } = this.simulation
     if (instance.timers.set(id, instance.localNow, now))
       instance.environment.setTimer(instance, now, id)
@@ -190,13 +212,35 @@ export class StepTracker implements Interceptor {
     return this.timersByNode.get(node)!.get(`${timers.getName(id)}\n${timers.getKey(id)}`)
   }
 
+  /** Async code numbers all its timers, so each gets the lowest key that is free for its name. */
+  private nameAsyncTimer(instance: NodeInstance, timerName: string, key: string, delay: Micros) {
+    const latest = this.taken.at(-1)
+    const word = this.unusedDrawOwner === instance ? latest?.draws.at(-1) : undefined
+    const request = { name: timerName, key, delay, word }
+    const { name, role, model } = instance.spec.definition.identifyTimer!(instance, request)
+    const step = role === 'wake-up' && latest ? latest : this.findCurrentStep(instance)
+    const rivals = role === 'callback' ? this.listArmedTimers(instance.id) : []
+    const usedKeys = new Set(rivals.filter((each) => each.name === name).map((it) => it.keyHash))
+    let keyHash = 0
+    while (usedKeys.has(keyHash)) keyHash++
+    if (model) this.unusedDrawOwner = null
+    return Object.assign(this.nameEffect('timeout', instance, instance.id, name, step), {
+      keyHash,
+      role,
+      delayMin: Math.min(delay, model?.delayMin ?? delay),
+      delayMax: Math.max(delay, model?.delayMax ?? delay),
+      ...(model && { draw: { step: latest!, index: latest!.draws.length - 1, delay, model } }),
+    })
+  }
+
   private nameEffect<Kind extends StepName['kind']>(
     kind: Kind,
     instance: NodeInstance,
     node: NodeId,
     name: string,
+    step = this.findCurrentStep(instance),
   ): StepName & { kind: Kind; key: string } {
-    const cause = this.findCurrentStep(instance)?.id ?? 0
+    const cause = step?.id ?? 0
     const nth = increment(this.effectCounts, `${kind} ${node} ${name}`)
     const named = { kind, node, from: instance.id, name, cause, nth, keyHash: 0, key: '' }
     named.key = toStepKey(named)
@@ -230,6 +274,7 @@ export class StepTracker implements Interceptor {
     const draws = this.findCurrentStep(instance)?.draws ?? []
     const word = this.listedDraws[draws.length] ?? this.drawUnreserved(source)
     draws.push(word)
+    this.unusedDrawOwner = instance
     return word
   }
 

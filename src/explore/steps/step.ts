@@ -76,12 +76,17 @@ export function listActiveSteps(steps: readonly Step[]): Step[] {
 
 /**
  * Whether a scenario, restricted to one property, may have failures that consist of steps. Liveness
- * also fails without any step, and real code acts outside its steps.
+ * also fails without any step, and programs and fakes act outside their steps.
+ * @param violation Admits async code, if it is a failed `sim.always`. Any other error may be an
+ *   assertion that presupposes progress, which correct code fails too once steps are omitted.
  */
-export function supportsSteps({ nodes, holds }: Scenario): boolean {
+export function supportsSteps({ nodes, holds }: Scenario, violation?: Violation): boolean {
+  const isInvariant = violation?.thrownBy === 'sim.always'
   return (
     holds.every(({ type }) => type !== 'eventually' && type !== 'distribution') &&
-    Object.values(nodes).every(({ definition }) => !definition.isReal && !definition.isDriver)
+    Object.values(nodes).every(({ definition }) =>
+      definition.identifyTimer ? isInvariant : !definition.isReal,
+    )
   )
 }
 

@@ -34,6 +34,10 @@ export function hasRealCode({ nodes }: Scenario): boolean {
   return Object.values(nodes).some(({ definition }) => definition.isReal && !definition.client)
 }
 
+export function isInlineTest({ nodes }: Scenario): boolean {
+  return Object.values(nodes).some(({ definition }) => definition.isDriver)
+}
+
 /** Whether some node is a program or a database, whose runs cost far more than those of async code. */
 export function hasProcesses({ nodes }: Scenario): boolean {
   return Object.values(nodes).some(({ definition }) => definition.isReal && !definition.isInline)

@@ -65,6 +65,7 @@ class VirtualTimer {
   readonly #kind: TimerKind
   readonly #delay: Micros
   readonly #callback: () => void
+  readonly #userCallback: object
   #cancel: (() => void) | null = null
   #isClosed = false
   #hasRef = true
@@ -85,6 +86,7 @@ class VirtualTimer {
     this.#kind = kind
     this.#delay = toTimerDelay(delay)
     if (kind !== 'setImmediate') noteTimerOrigin()
+    this.#userCallback = callback
     this.#callback = () => Reflect.apply(callback, this, args)
     this.refresh()
   }
@@ -108,7 +110,7 @@ class VirtualTimer {
       else this.#callback()
     }
     const duration = this.#kind === 'setImmediate' ? undefined : this.#delay
-    this.#cancel = this.#node.setTimer(this.#kind, delay, fire, duration)
+    this.#cancel = this.#node.setTimer(this.#kind, delay, fire, duration, this.#userCallback)
     VirtualTimer.#durationsOfTick?.push(duration)
     return this.#updateRefCount()
   }

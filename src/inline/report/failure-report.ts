@@ -14,6 +14,7 @@ import {
 import { RunCache } from '../../explore/shrink/run-cache.ts'
 import { shortenRunawayLoop } from '../../explore/shrink/runaway-loop.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
+import { supportsSteps } from '../../explore/steps/step.ts'
 import {
   explainWithinBudget,
   formatExplanationHints,
@@ -170,6 +171,7 @@ function createError(
   const scenario = restrictToProperty(inline.scenario, property)
   inline.requiredAwaits = failure.requiredAwaits
   inline.stackTraces = failure.needsCallStacks ? 'all' : 'invariants'
+  if (supportsSteps(scenario, run.violations[0])) inline.timerModels.learn(scenario, run.plan)
   const explanation = explainWithinBudget(scenario, run.plan, property, {
     budget,
     cache,

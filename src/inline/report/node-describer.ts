@@ -248,6 +248,10 @@ export class NodeDescriber implements EventDescriber {
     return { ...description, isRoutine, ...(kind !== 'boot' && this.describeCode(draft)) }
   }
 
+  describeLatest(): EventDescription {
+    return this.drafts.at(-1) ?? {}
+  }
+
   listPending(): Wait[] {
     const { node } = this
     if (node === null) return []

@@ -5,8 +5,10 @@ import { startLocalWork } from '../../programs/loop/local-work.ts'
 import { WakeUps } from '../../programs/loop/wake-ups.ts'
 import { mayExit, notePossibleExit, noteSwallowedError } from '../../programs/swallowed-errors.ts'
 import { getErrorMessage, InternalError, UsageError } from '../../simulator/kernel/errors.ts'
+import { hashText } from '../../simulator/kernel/text-hash.ts'
 import { formatTime, type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
+import type { TimerIdentity, TimerRequest } from '../../simulator/node/timer-identity.ts'
 import type { LocalOperation } from '../../simulator/simulation/calls/local-calls.ts'
 import { isFailedCheck, warnOfLeftoverError } from '../checks/leftover-errors.ts'
 import { getDescriber, type NodeDescriber } from '../report/node-describer.ts'
@@ -46,6 +48,8 @@ export const thenableAdvice =
 
 interface PendingTimer extends TimerTimes {
   readonly callback: () => void
+  /** The function that was given to `setTimeout` or the like. */
+  readonly userCallback: object | undefined
   /** Carries the `AsyncLocalStorage` values of the code that set the timer. */
   readonly scope: AsyncResource
   /** Where it was set; captured only for explanations. */
@@ -136,10 +140,15 @@ export class Incarnation implements Owner {
   }
 
   /** Sets a virtual timer, and returns a function that cancels it. */
-  setTimer(name: string, delay: Micros, callback: () => void, duration?: Micros): () => void {
+  setTimer(
+    name: string,
+    delay: Micros,
+    callback: () => void,
+    duration?: Micros,
+    userCallback?: object,
+  ): () => void {
     const key = `${++this.timerCount}`
     const { ctx } = this.instance
-    if (this.isAlive) ctx.after(delay, name, key)
     if (name === 'sim.sleep' && delay === 0) this.counter.addWakeUp()
     this.immediateStreak = name === 'setImmediate' ? this.immediateStreak + 1 : 0
     const origin = this.describer?.captureOrigin(name === 'setInterval') ?? null
@@ -150,15 +159,30 @@ export class Incarnation implements Owner {
       duration,
       dueAt: this.instance.environment.now + delay,
       callback,
+      userCallback,
       scope: new AsyncResource('VirtualTimer'),
       origin,
     })
+    if (this.isAlive) ctx.after(delay, name, key)
     this.lateWakeUp?.addTimer(this.timers.get(key)!)
     return () => {
       if (!this.timers.delete(key) || !this.isAlive) return
       ctx.cancel(name, key)
       this.describer?.noteTimerEnd(key, 'cancelled')
     }
+  }
+
+  /** Names the timer that is being set, by the source text of its callback. */
+  identifyTimer({ name, key }: TimerRequest): TimerIdentity {
+    const timer = this.timers.get(key)
+    if (timer === undefined) return { name, role: 'wake-up' }
+    if (timer.userCallback === undefined) return { name, role: 'wait' }
+    const source = Function.prototype.toString.call(timer.userCallback)
+    // A bound function has no source text.
+    const ownName = Object.getOwnPropertyDescriptor(timer.userCallback, 'name')?.value
+    // A report cannot see how far the body has got, so each of its sleeps is distinct.
+    const role = this.instance.spec.definition.isDriver ? 'wait' : 'callback'
+    return { name: `${name} ${ownName} ${hashText(source)}`, role }
   }
 
   /** Sets the timer of `sim.sleep`. Under `coarse-timers`, it still follows those that it outlasts. */

@@ -1,3 +1,4 @@
+import type { Change } from '../data/change.ts'
 import type { Bytes } from '../kernel/bytes.ts'
 import type { Random } from '../kernel/random.ts'
 import type { Micros } from '../kernel/time.ts'
@@ -13,6 +14,7 @@ import type {
 import type { EventDescriber } from './event-describer.ts'
 import type { OwnHandlers } from './own-handlers.ts'
 import type { DatabaseFaultKind } from './runtime-fault-kinds.ts'
+import type { TimerIdentity, TimerRequest } from './timer-identity.ts'
 import type { Pool } from './work.ts'
 
 /** The workload context: what a definition's `operations` function knows about the run. */
@@ -117,6 +119,10 @@ export interface NodeDefinition {
    * first boots, with its `NodeInstance`.
    */
   readonly createDescriber?: (instance: object) => EventDescriber
+  /** @internal Set for real code whose runs may consist of steps. */
+  readonly identifyTimer?: (instance: object, timer: TimerRequest) => TimerIdentity
+  /** @internal For the same nodes: returns a function that lists what has since changed in their value. */
+  readonly watchValue?: (instance: object) => () => Change[]
 }
 
 /** One instance of a nested protocol, stored in its parent's state. */

@@ -44,6 +44,18 @@ describe('the report of a failed sim.always', () => {
     expect(message).not.toMatch(/throws|bystander gets|in bystander/)
   })
 
+  it('ends at the reply that broke it, after the steps of other nodes', async () => {
+    const { lastRow } = await report(async (sim) => {
+      let isAnswered = false
+      sim.node('bank', (node) => node.onMessage(() => 'ok'))
+      sim.node('bystander', (node) => node.onMessage(() => {}))
+      sim.always(() => !isAnswered)
+      await Promise.all([sim.call('bank', { type: 'get' }), sim.send('bystander', 'ping')])
+      isAnswered = true
+    })
+    expect(lastRow).toMatch(/test gets bank's reply.*then sim.always fails/)
+  })
+
   it('ends at the crash that broke it', async () => {
     const { lastRow } = await report(async (sim) => {
       const bank = sim.node('bank', () => 'up')
@@ -55,13 +67,14 @@ describe('the report of a failed sim.always', () => {
   })
 
   it('ends at a step without a visible effect', async () => {
-    const { lastRow } = await report(async (sim) => {
+    const { message, lastRow } = await report(async (sim) => {
       const start = Date.now()
-      sim.node('clock', () => setTimeout(() => {}, 7))
+      sim.node('clock', () => setTimeout(() => {}, 700))
       sim.always(() => Date.now() === start)
-      await sim.sleep(ms(10))
+      await sim.sleep(ms(900))
     })
     expect(lastRow).toMatch(/clock: setTimeout.*then sim.always fails/)
+    expect(message).not.toContain('test waits')
   })
 })
 

@@ -110,15 +110,17 @@ export function separateLateReplies(rows: readonly Row[], analysis: Analysis): R
     if (arrival === undefined) return row
     const { changes, event: arrived } = reply!.delivery!
     const changesMuchLater = changes.length > 0 && arrived.at - row.at > usualDurationMax
-    const keepsOrder = changesMuchLater || precedesFailedCheck(reply!.delivery!, analysis)
     const precedesReply = ({ kind, node, event, arrows }: Row) =>
-      (keepsOrder && event < arrival) ||
+      (changesMuchLater && event < arrival) ||
       (kind !== 'call' && node === row.node && event < arrival) ||
       arrows.some(
         ({ to, ended, isLost }) =>
           to === row.node && !isLost && (ended?.event ?? arrival) < arrival,
       )
-    if (!rows.slice(index + 1).some(precedesReply)) return row
+    const followsRequest = (other: Row) =>
+      other !== row && (other.arrows.at(-1)?.ended ?? other).event > row.event
+    const mustBeLast = precedesFailedCheck(reply!.delivery!, analysis) && rows.some(followsRequest)
+    if (!mustBeLast && !rows.slice(index + 1).some(precedesReply)) return row
     return [request, reply!].map((part) => ({
       ...row,
       ...createRow(call, transits, [part], overwrites),

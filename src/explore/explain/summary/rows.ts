@@ -67,7 +67,7 @@ export function listStepsUpToFailure({
 }
 
 /** Real code that merely resumes to make a call needs no row besides that of the call. */
-function isWorthListing(step: Step, { relevance, findings }: Analysis): boolean {
+export function isWorthListing(step: Step, { relevance, findings }: Analysis): boolean {
   const { event, description, changes, children, sends } = step
   const isStart = event.kind === 'boot' && event.at === 0
   const isFailing = relevance.required.get(step)?.includes('violation') === true

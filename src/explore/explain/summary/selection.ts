@@ -51,10 +51,22 @@ const overflowMax = 2
 const sliceEndShare = 1 / 3
 
 export function selectRows(analysis: Analysis, limits: SelectionLimits): Selection {
+  if (hasRealCode(analysis)) return selectForRealCode(analysis, limits)
   if (analysis.findings.isSliceProved) return selectFromSlice(analysis, limits)
   const { excerptRowsMax } = limits
-  if (excerptRowsMax === undefined || hasRealCode(analysis)) return foldRun(analysis, limits)
+  if (excerptRowsMax === undefined) return foldRun(analysis, limits)
   return selectExcerpt(analysis, limits, excerptRowsMax)
+}
+
+/** A slice replaces the folded run only if it leaves out steps, and needs no more rows. */
+function selectForRealCode(analysis: Analysis, limits: SelectionLimits): Selection {
+  const folded = foldRun(analysis, limits)
+  if (!analysis.findings.isSliceProved) return folded
+  const sliced = selectFromSlice(analysis, { ...limits, rowsMax: folded.rows.length })
+  const countUnfolded = ({ rows, omitted }: Selection) =>
+    omitted.length + sumBy(rows, ({ repetitions = [] }) => 1 + repetitions.length)
+  const fits = sliced.omitted.length === 0
+  return fits && countUnfolded(sliced) < countUnfolded(folded) ? sliced : folded
 }
 
 function selectFromSlice(

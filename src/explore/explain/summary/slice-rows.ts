@@ -1,13 +1,14 @@
 // The rows of a slice: its steps, the crashes and restarts, and the faults that the failure needs.
 
-import type { Analysis } from '../analysis.ts'
+import { type Analysis, hasRealCode } from '../analysis.ts'
 import { truncateLine } from '../event-text.ts'
 import { foldSteps, type Line } from '../timeline/lines.ts'
 import { listChangedPaths, type Step, WriterIndex } from '../timeline/steps.ts'
+import { listCallRows, separateLateReplies } from './call-rows.ts'
 import { addFaultRows } from './fault-rows.ts'
 import { createTimeoutRow, groupIdleTimeouts } from './idle-timeouts.ts'
 import type { Row } from './row.ts'
-import { listStepsUpToFailure, sortRows, unlistedKinds } from './rows.ts'
+import { isWorthListing, listStepsUpToFailure, sortRows, unlistedKinds } from './rows.ts'
 import { createStepRow } from './step-rows.ts'
 import { createWorkRow, groupWorkSeries } from './work-series.ts'
 
@@ -40,6 +41,8 @@ export function listSliceRows(analysis: Analysis): Row[] {
     return names === '' ? [] : [`an omitted step changed ${names}`]
   }
   const printed = lines.filter((line) => losses.length <= lossRowsMax || !losses.includes(line))
+  if (hasRealCode(analysis))
+    return sortRows(addFaultRows(listAsyncRows(printed, analysis, describeGaps), steps, analysis))
   const grouped = printed.length > detailedLinesMax ? groupWorkSeries(printed, analysis) : printed
   const rows = groupIdleTimeouts(grouped, analysis).map((line) => {
     if (line[0]!.event.kind === 'worked') return createWorkRow(line, analysis, describeGaps(line))
@@ -47,6 +50,28 @@ export function listSliceRows(analysis: Analysis): Row[] {
     return createRow(line, analysis, describeGaps(line))
   })
   return sortRows(addFaultRows(rows, steps, analysis))
+}
+
+/** As in a folded run, a call shares one row with its reply. */
+function listAsyncRows(
+  lines: readonly Line[],
+  analysis: Analysis,
+  describeGaps: (line: Line) => string[],
+): Row[] {
+  const printed = new Set(lines.flat().map(({ event }) => event.index))
+  const isPrinted = ({ call, arrows }: Row) =>
+    call === undefined || arrows.some(({ ended }) => ended !== null && printed.has(ended.event))
+  const covered = new Set<Step>()
+  const calls = listCallRows(analysis, covered).filter(isPrinted)
+  const inCalls = new Set(calls.flatMap(({ steps }) => steps))
+  const needsRow = (step: Step) =>
+    !covered.has(step) &&
+    (isWorthListing(step, analysis) || (step.sends.length > 0 && !inCalls.has(step)))
+  const others = lines
+    .map((line) => line.filter(needsRow))
+    .filter(({ length }) => length > 0)
+    .map((line) => createStepRow(line, analysis, describeGaps(line)))
+  return separateLateReplies(sortRows([...others, ...calls]), analysis).filter(isPrinted)
 }
 
 function isNeeded(step: Step, { findings, relevance }: Analysis): boolean {

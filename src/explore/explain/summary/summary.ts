@@ -90,14 +90,15 @@ export function createSummary(
     [message, ...ending],
   )
   const departures = describeDepartures(selection, analysis, isNumbered)
+  // In a whole run of real code, each row names the fault that hit it.
+  const isSelfExplanatory = isRealCode && !selection.isSlice && facts.shorteningLosses === 0
   const summary = {
     headline,
     message: truncateLine(message, sentenceLength),
     source,
     ...(departures.length > 0 && { departures }),
     conflict: takeLastLines(describeConflict(analysis, historyEvidence)),
-    // The rows of real code are calls, and each names the fault that hit it.
-    introduction: isRealCode ? legend : listIntroduction(facts, selection),
+    introduction: [...legend, ...(isSelfExplanatory ? [] : listIntroduction(facts, selection))],
     steps,
     ending: ending.map((sentence) => truncateLine(shorten(sentence), sentenceLength)),
     ...(reads.length > 0 && { hasPropertyReads: true }),
@@ -164,12 +165,15 @@ function listEnding(
           findings,
         )
       : []
+  const thrower = violation.thrownBy
+    ? nodes.find(({ definition }) => definition.isDriver)!.id
+    : violation.node
   return [
     ...describeComparison(thrown),
     ...describeUnhandledEvent(thrown),
     ...describeChangedCall(analysis),
     ...describeMissingCall(analysis),
-    ...describeWaits(analysis, violation.stack === undefined ? null : violation.node),
+    ...describeWaits(analysis, violation.stack === undefined ? null : thrower),
     ...sortBy(states, rank).map(({ id, text }) => `${id} ends with ${text}`),
   ]
 }

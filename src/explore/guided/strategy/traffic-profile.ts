@@ -8,6 +8,7 @@ import type {
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
 import { Simulation } from '../../../simulator/simulation/simulation.ts'
 import type { SimulationOptions } from '../../../simulator/simulation/simulation-options.ts'
+import { isInlineTest } from '../../systematic/base-plan.ts'
 import type { AllowedFaults } from '../allowed-faults.ts'
 
 /** How a scenario's nodes communicate without generated crashes and network faults. */
@@ -73,8 +74,7 @@ export function profileTraffic(
 /** Returns `undefined` unless the body of an inline test has ended the faults or the run. */
 function findHorizon({ components, scenario, now }: Simulation): Micros | undefined {
   const { transmission, checker } = components
-  const hasBody = Object.values(scenario.nodes).some(({ definition }) => definition.isDriver)
-  const hasReturned = hasBody && checker.isCompletedEarly
+  const hasReturned = isInlineTest(scenario) && checker.isCompletedEarly
   return transmission.faultsStoppedAt ?? (hasReturned ? now + bodyExtension : undefined)
 }
 
