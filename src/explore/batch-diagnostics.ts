@@ -121,7 +121,8 @@ function describeIgnoredViolations({ ignoredViolations = {}, failures }: Batch):
  */
 function describeUndecidedRuns(batch: Batch, kind: SearchKind): Diagnostic[] {
   const count = batch[searchTraits[kind].counters.undecided]
-  if (!count) return []
+  // Limits that suit the seeds may be too low for long runs. The summary of a pass counts those.
+  if (!count || kind === 'long') return []
   const message = `${count} of ${countRuns(batch, kind)} ${kind} runs reached the limit on events or a checker's budget, or ended before a liveness deadline, and were not fully checked. Raise events, the budget or until; if that does not help, a fault may cause a livelock.`
   return [{ code: 'not-checked', subject: `${kind}-runs`, message }]
 }

@@ -1,6 +1,6 @@
 // The kinds of run in a campaign. Each kind besides the seeds is a search, and has one row here.
 
-import { formatDenseSeed } from '../simulator/simulation/scenario/dense-runs.ts'
+import { formatDenseSeed, formatLongSeed } from '../simulator/simulation/scenario/dense-runs.ts'
 import { formatJitterSeed } from '../simulator/simulation/scenario/jitter.ts'
 import { formatRoughSeed, parseRoughNumber } from '../simulator/simulation/scenario/rough-runs.ts'
 
@@ -68,6 +68,13 @@ export const searchTraits = {
     formatName: formatRoughSeed,
     storesPlan: false,
     counters: { runs: 'roughRuns', undecided: 'undecidedRough', events: 'eventsOfRoughRuns' },
+  },
+  long: {
+    formatSeed: formatLongSeed,
+    parseNumber: createParser(/^long (-?\d+)$/),
+    formatName: formatLongSeed,
+    storesPlan: true,
+    counters: { runs: 'longRuns', undecided: 'undecidedLong', events: 'eventsOfLongRuns' },
   },
 } as const satisfies Record<string, SearchTraits>
 

@@ -38,8 +38,8 @@ export interface SearchSelection {
   readonly omissions: readonly { readonly kind: SearchStage; readonly reason: OmissionReason }[]
 }
 
-/** Each of these runs has few faults, so that an expected violation leaves most of them useful. */
-const serviceSearches: readonly SearchStage[] = ['systematic', 'jitter']
+/** These runs aim at no property, so an expected violation leaves most of them useful. */
+const serviceSearches: readonly SearchStage[] = ['systematic', 'jitter', 'long']
 
 const expectedViolation: OmissionReason = {
   code: 'not-searched',
@@ -94,6 +94,8 @@ function isApplicable(kind: SearchStage, scenario: Scenario, request: SearchRequ
       return hasGuidedRuns(scenario)
     case 'rough':
       return allowsRoughRuns(scenario)
+    case 'long':
+      return scenario.drawOperations !== undefined
   }
 }
 

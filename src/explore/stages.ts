@@ -1,8 +1,9 @@
 // The order, the budgets and the end of a campaign. Every front end executes what `listWork` yields.
 //
-// Systematic, dense and race runs come first, then the seeds, and then jitter, guided and rough runs,
-// whose budgets follow from the runs before them. For async code under `chaos()`, seeds and guided
-// runs find most bugs sooner, so a campaign that ends at its first failure has the systematic runs last.
+// Systematic, dense and race runs come first, then the seeds, and then jitter, guided, rough and
+// long runs, whose budgets follow from the runs before them. For async code under `chaos()`, seeds
+// and guided runs find most bugs sooner, so a campaign that ends at its first failure has the
+// systematic runs last.
 //
 // A campaign that ends at its first failure also gives guided and rough runs turns between the blocks
 // of seeds. A turn spends a part of their final budget, in the same batches, so turns change the order
@@ -199,6 +200,8 @@ export function countFinalRuns(
       return countAffordableGuidedRuns(scenario, tally, efforts[effort].guided)
     case 'rough':
       return countAffordableRoughRuns(scenario, tally, efforts[effort].rough)
+    case 'long':
+      return tally.seeds - countRuns(tally, kind)
   }
 }
 

@@ -47,7 +47,9 @@ import type { JobSettings } from './jobs/job-settings.ts'
 import { findMaskedFailure } from './known/masked-failures.ts'
 import { FailureHandler } from './report/failure-handler.ts'
 import { printOutput } from './report/failure-report.ts'
+import { formatLongRuns } from './report/long-run-summary.ts'
 import { TestProgress } from './report/test-progress.ts'
+import { needsMoreTime } from './report/time-limit.ts'
 import type { OutputLine } from './run/run-state.ts'
 import type { FailureFiles } from './saved/failure-files.ts'
 import { formatSeedLiteral } from './saved/replay-advice.ts'
@@ -61,6 +63,8 @@ import type { SimulatedOptions } from './simulated-options.ts'
 export interface SimulatedResult extends ReadonlyArray<Run> {
   readonly seeds: number
   readonly guidedRuns: number
+  /** The further runs with long lists, which a test gets if `operations` is an arbitrary. */
+  readonly longRuns: number
   /** What the systematic runs covered; `null` if the test has none. */
   readonly callCoverage: CallCoverage | null
   /** @internal The runs that failed as the option `fails` expects. */
@@ -157,6 +161,8 @@ export class InlineCampaign {
     const { callCoverage } = campaign.batch
     if (callCoverage?.calls.length || callCoverage?.acceptedFaults)
       console.log(formatCallCoverage(callCoverage))
+    if (campaign.tally.longRuns && campaign.tally.failed === 0)
+      console.log(formatLongRuns(campaign.tally))
     for (const text of this.diagnostics.describeKnownFailures()) console.log(text)
     return this.createResult()
   }
@@ -259,6 +265,7 @@ export class InlineCampaign {
     const isSingleFault = kind === 'systematic' && executed.plan.faults.length === 1
     const run = isSingleFault ? executed : this.unmask(executed)
     if (run.verdict === 'undecided') return run
+    if (kind === 'long' && needsMoreTime(this.inline, run)) return { ...run, verdict: 'undecided' }
     const precedesSeeds = kindsBeforeSeeds.includes(kind)
     this.check(run, precedesSeeds ? describeSystematicFailure(run.plan) : describeSeed(run))
     if (kind === 'systematic') this.failures.addTrial(run)
@@ -318,6 +325,7 @@ export class InlineCampaign {
     return Object.defineProperties(this.runs as unknown as SimulatedResult, {
       seeds: { value: batch.seeds },
       guidedRuns: { value: batch.games },
+      longRuns: { value: batch.longRuns ?? 0 },
       callCoverage: { value: batch.callCoverage ?? null },
       failingRuns: { value: this.failures.failingRuns },
       failed: { value: batch.failed },

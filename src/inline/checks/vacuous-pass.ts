@@ -30,7 +30,12 @@ export function listProblemsOfPass(
   const hasFailedCall =
     (hasEffectiveFault(batch.callCoverage) && !lacksTraffic(scenario, batch)) ||
     runs.some(({ callFaults }) => callFaults?.length)
-  const source = scenario.faults.find(failsCalls)
+  // Generated operations vary the runs by themselves, so `races()` need not find anything to delay.
+  const hasFake = Object.values(scenario.nodes).some(({ definition }) => definition.isFake)
+  const allowsIdleRaces = options.operations !== undefined && !hasFake
+  const source = scenario.faults
+    .filter(failsCalls)
+    .find(({ service }) => !(allowsIdleRaces && service.delaysManyCalls))
   if (source !== undefined && !hasFailedCall)
     problems.push(
       `${source.name} found no call to fail. Make requests between nodes before the faults end, and check its options. Make an in-memory fake a node with sim.fake, and call async methods of its result (see docs/fakes.md). If the code has nothing to delay or fail, remove ${source.name}.`,

@@ -61,7 +61,7 @@ export class GeneratedWorkload {
 
   /** Returns the operations of a seed, as its plan stores them. */
   draw(runSeed: string, client: string): Operations {
-    return drawWorkload(runSeed, client, (seed) => {
+    return drawWorkload(this.arbitrary, runSeed, client, (seed) => {
       const source = this.generate(seed)
       return hasCommands(source)
         ? this.storeCommands(source.items.map((_, index) => storeCommand({ source, index })))

@@ -14,6 +14,9 @@ const extension = minutes(10 * 365 * 24 * 60)
 /** A system that stays busy is followed for this many events after the limit. */
 const furtherEventsMax = 20_000
 
+/** A long run is also followed for this multiple of its own events, since a verdict depends on it. */
+const longRunEventsFactor = 10
+
 /** A run that was still waiting at its time limit, but does not hang. */
 export interface Overrun {
   readonly advice: string
@@ -24,9 +27,23 @@ export interface Overrun {
 /** Returns `null` if the run fails in another way, or is not known to end with more time. */
 export function findOverrun(inline: InlineScenario, run: Run): Overrun | null {
   if (run.violations[0]!.property !== terminationName) return null
+  return findOverrunWithin(furtherEventsMax, inline, run)
+}
+
+/** Whether a long run has failed only because `until` ended it before its body was done. */
+export function needsMoreTime(inline: InlineScenario, run: Run): boolean {
+  const violated = run.properties.filter(({ violated }) => violated)
+  return (
+    violated.some(({ name }) => name === terminationName) &&
+    violated.every(({ type }) => type === 'eventually') &&
+    findOverrunWithin(furtherEventsMax + longRunEventsFactor * run.events, inline, run) !== null
+  )
+}
+
+function findOverrunWithin(eventsMax: number, inline: InlineScenario, run: Run): Overrun | null {
   inline.longerWait = { wait: 'body', by: extension }
   try {
-    return inline.withoutObservation(() => runWithoutLimit(inline, run))
+    return inline.withoutObservation(() => runWithoutLimit(inline, run, eventsMax))
   } catch {
     // Code that only this run reaches may be refused, which must not hide the failure.
     return null
@@ -35,7 +52,7 @@ export function findOverrun(inline: InlineScenario, run: Run): Overrun | null {
   }
 }
 
-function runWithoutLimit(inline: InlineScenario, run: Run): Overrun | null {
+function runWithoutLimit(inline: InlineScenario, run: Run, eventsMax: number): Overrun | null {
   const { until: _end, ...plan } = run.plan
   const variant = selectVariant(inline.scenario, plan)
   const simulation = new Simulation({ ...variant, until: variant.until + extension }, { plan })
@@ -44,7 +61,7 @@ function runWithoutLimit(inline: InlineScenario, run: Run): Overrun | null {
   const isExtended =
     variant.faults.some(isServiceFaults) && (control.getCallFaults()?.endsBy ?? null) !== null
   const sleepEnd = incarnations.get(testNodeName)!.findSleepEnd()
-  let eventsLeft = furtherEventsMax
+  let eventsLeft = eventsMax
   while (!state.isFinished && eventsLeft > 0 && simulation.step()) eventsLeft--
   const { now } = simulation
   const [violation] = simulation.finish().violations

@@ -224,6 +224,7 @@ export class ParallelCampaign {
       jitter: isFirst,
       guided: firstGuidedRun !== null,
       rough: firstGuidedRun !== null,
+      long: false,
     }
     const turns = endsAtFailure ? 'all' : 'real-code'
     return scheduleCampaign(this.loaded.scenario, {

@@ -44,7 +44,7 @@ import { RunControls } from './reactions/run-controls.ts'
 import { hasReactions, reactsToSends, startReactions } from './reactions/start-reactions.ts'
 import { Gauges } from './recording/gauges.ts'
 import { RunRecorder } from './recording/run-recorder.ts'
-import { isDenseSeed } from './scenario/dense-runs.ts'
+import { isDenseSeed, isLongSeed } from './scenario/dense-runs.ts'
 import { PinnedRandom } from './scenario/pinned-random.ts'
 import type { Plan } from './scenario/plan.ts'
 import type { Scenario } from './scenario/scenario.ts'
@@ -358,7 +358,13 @@ function trackCalls(
     const random = new Random(`${seed}/faults/${index}`)
     const Chooser = source.service.delaysManyCalls ? RandomDelays : RandomCallFaults
     calls.listeners.push(
-      new Chooser(model, random, callFaults, controls!.injected, isDenseSeed(seed)),
+      new Chooser(
+        model,
+        random,
+        callFaults,
+        controls!.injected,
+        isDenseSeed(seed) || isLongSeed(seed),
+      ),
     )
   }
   return { calls, callFaults }

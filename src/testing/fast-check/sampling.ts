@@ -6,8 +6,10 @@ import { Random } from '../../simulator/kernel/random.ts'
 import {
   drawLongest,
   isDenseSeed,
+  isLongSeed,
   longListSamples,
 } from '../../simulator/simulation/scenario/dense-runs.ts'
+import { countListItems, Favourites } from './long-lists.ts'
 
 /** A generated value, and what its arbitrary needs to shrink it. */
 export interface Sample<Value> {
@@ -32,34 +34,47 @@ export function isArbitrary(value: unknown): value is Arbitrary<unknown> {
 const biasFactor = 3
 
 export function drawSample<Value>(arbitrary: Arbitrary<Value>, seed: string): Sample<Value> {
-  return arbitrary.generate(new SampleRandom(new Random(seed)), biasFactor)
+  const favourites = isLongSeed(seed) ? new Favourites() : undefined
+  return arbitrary.generate(new SampleRandom(new Random(seed), favourites), biasFactor)
 }
 
 /**
  * Returns a client's operations for a run. All systematic runs share one list, so they get the
- * longest of several, as does a dense run.
+ * longest of several, as does a dense run. Their released seeds compare only the outermost list, and
+ * a long run compares all.
  * @param draw Generates a list from the seed of a sample.
  */
 export function drawWorkload(
+  arbitrary: Arbitrary<unknown>,
   runSeed: string,
   client: string,
   draw: (seed: string) => readonly unknown[],
 ): readonly unknown[] {
+  const getSampleSeed = (index: number) => `${runSeed}/${client}/${index}`
+  if (isLongSeed(runSeed)) {
+    const counts = Array.from({ length: longListSamples }, (_, index) =>
+      countListItems(drawSample(arbitrary, getSampleSeed(index)).value),
+    )
+    return draw(getSampleSeed(counts.indexOf(Math.max(...counts))))
+  }
   const kind = parseRunName(runSeed)?.kind
-  const isLong = kind === 'systematic' || kind === 'race' || isDenseSeed(runSeed)
-  return drawLongest(isLong ? longListSamples : 1, (index) => draw(`${runSeed}/${client}/${index}`))
+  const takesLongest = kind === 'systematic' || kind === 'race' || isDenseSeed(runSeed)
+  return drawLongest(takesLongest ? longListSamples : 1, (index) => draw(getSampleSeed(index)))
 }
 
 /** Has the methods of fast-check's `Random`. Saved failures depend on its draws. */
 class SampleRandom {
   private readonly random: Random
+  private readonly favourites: Favourites | undefined
 
-  constructor(random: Random) {
+  constructor(random: Random, favourites: Favourites | undefined) {
     this.random = random
+    this.favourites = favourites
   }
 
   clone(): SampleRandom {
-    return new SampleRandom(Object.assign(Object.create(Random.prototype), this.random))
+    const random = Object.assign(Object.create(Random.prototype), this.random)
+    return new SampleRandom(random, this.favourites?.clone())
   }
 
   next(bits: number): number {
@@ -71,7 +86,9 @@ class SampleRandom {
   }
 
   nextInt(min = -0x8000_0000, max = 0x7fff_ffff): number {
-    return Number(this.nextBigInt(BigInt(min), BigInt(max)))
+    // fast-check selects among alternatives by an index from 0.
+    const favourite = min === 0 ? this.favourites?.choose(max + 1, this.random) : undefined
+    return favourite ?? Number(this.nextBigInt(BigInt(min), BigInt(max)))
   }
 
   nextBigInt(min: bigint, max: bigint): bigint {

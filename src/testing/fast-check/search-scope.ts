@@ -39,7 +39,10 @@ export function withGeneratedOperations(scenario: Scenario, plan: fc.Arbitrary<P
     ...scenario,
     drawOperations(runSeed, client) {
       const arbitrary = operations[client] && withShrinks(operations[client])
-      return arbitrary && drawWorkload(runSeed, client, (seed) => drawSample(arbitrary, seed).value)
+      return (
+        arbitrary &&
+        drawWorkload(arbitrary, runSeed, client, (seed) => drawSample(arbitrary, seed).value)
+      )
     },
   }
 }

@@ -1,0 +1,10 @@
+import type { Tally } from '../../explore/batch.ts'
+import { pluralize } from '../../simulator/kernel/number-format.ts'
+
+/** Counts the long runs of a test that has passed. */
+export function formatLongRuns({ longRuns = 0, undecidedLong = 0 }: Tally): string {
+  const passed = `${pluralize(longRuns - undecidedLong, 'run')} with long lists of operations passed.`
+  return undecidedLong === 0
+    ? passed
+    : `${passed} Another ${undecidedLong} reached a limit. To check those to their end, raise until, events or the checker's budget.`
+}
