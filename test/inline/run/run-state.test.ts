@@ -14,7 +14,7 @@ it('shrinking tells the uncaught timeouts of two calls apart', async () => {
         await sim.inject(crash('server'))
         await sim.call('server', 'get', ms(100))
       },
-      { faults },
+      { plan: { seed: '1', faults, conditions: [], operations: {} }, seed: undefined },
     ),
   )
   expect(stack).toContain('at callDuringCrash')
