@@ -30,7 +30,8 @@ import { buildGroups, generatorPairs } from '../../selfcheck/twins/groups.ts'
 import { buildHeartbeats } from '../../selfcheck/twins/heartbeats.ts'
 import { createCorpus } from '../../testing/temporary-corpus.ts'
 
-const locate = (name: string) => join(import.meta.dirname, 'saved-by-0.7.0', `${name}.json`)
+const locate = (name: string) =>
+  join(import.meta.dirname, '../../selfcheck/twins/saved-by-0.7.0', `${name}.json`)
 const calm: Plan = { seed: '1', faults: [], conditions: [], operations: {} }
 const failOnNote = { 'skipped-fault': 'error' } as const
 
