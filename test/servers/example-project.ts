@@ -29,7 +29,7 @@ export class ExampleProject {
     for (const name of ['package.json', 'dist'])
       cpSync(name, join(this.root, 'node_modules/lightcone', name), { recursive: true })
     link('lightcone/node_modules', 'node_modules')
-    link('vitest', 'node_modules/vitest')
+    for (const name of ['vitest', 'fast-check']) link(name, `node_modules/${name}`)
     for (const name of ['pg', 'ioredis', 'ws', '@types', '@aws-sdk', 'aws-sdk-client-mock'])
       link(name, `test/servers/node_modules/${name}`)
     for (const [name, folder] of Object.entries(packages)) link(name, folder)
