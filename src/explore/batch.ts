@@ -4,7 +4,7 @@
 import type { Property } from '../simulator/checkers/property.ts'
 import { fromKeys, mapValues, sumBy } from '../simulator/data/collections.ts'
 import { listPossibleKinds } from '../simulator/faults/generator.ts'
-import { faultLabel, nodesMinByKind } from '../simulator/faults/label.ts'
+import { diskEffectLabel, faultLabel, nodesMinByKind } from '../simulator/faults/label.ts'
 import { type Diagnostic, mergeDiagnostics } from '../simulator/kernel/diagnostics.ts'
 import type { Micros } from '../simulator/kernel/time.ts'
 import { DigestSum } from '../simulator/kernel/trace-hash.ts'
@@ -81,6 +81,8 @@ export interface Tally extends SearchCounts {
   readonly eventsOfGames: number
   /** @internal Whether any seed had them. */
   readonly hasConcurrentSockets?: true
+  /** @internal Whether a full disk refused a write in any seed. */
+  readonly hasFullDisk?: true
 }
 
 /**
@@ -133,7 +135,12 @@ export function addTallies(...tallies: readonly Partial<Tally>[]): Tally {
   const sums = {} as Record<(typeof counters)[number], number>
   for (const counter of counters) sums[counter] = sumBy(tallies, (tally) => tally[counter] ?? 0)
   const hasConcurrentSockets = tallies.some((tally) => tally.hasConcurrentSockets)
-  return hasConcurrentSockets ? { ...sums, hasConcurrentSockets } : sums
+  const hasFullDisk = tallies.some((tally) => tally.hasFullDisk)
+  return {
+    ...sums,
+    ...(hasConcurrentSockets && { hasConcurrentSockets }),
+    ...(hasFullDisk && { hasFullDisk }),
+  }
 }
 
 /** Creates a batch with a zero count for every allowed fault kind and every property. */
@@ -192,6 +199,7 @@ export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, storesPl
     faults: run.stats.faults,
     callbackUses: run.callbackUses,
     ...(run.hasConcurrentSockets && { hasConcurrentSockets: true }),
+    ...(diskEffectLabel('full') in run.stats.faults && { hasFullDisk: true }),
     properties: Object.fromEntries(
       run.properties.map(({ name, type, exercised, measured }) => [
         name,

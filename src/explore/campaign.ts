@@ -232,7 +232,7 @@ export class Campaign implements CampaignResult {
   }
 
   /** Executes and counts one run of a search whose seed labels generate its plans. */
-  runLabelled(kind: 'jitter' | 'rough' | 'long', number: number): void {
+  runLabelled(kind: 'jitter' | 'short-write' | 'rough' | 'long', number: number): void {
     this.runSearched({ plan: planOf(this.scenario, searchTraits[kind].formatSeed(number)) }, kind)
   }
 

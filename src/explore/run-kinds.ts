@@ -3,6 +3,7 @@
 import { formatDenseSeed, formatLongSeed } from '../simulator/simulation/scenario/dense-runs.ts'
 import { formatJitterSeed } from '../simulator/simulation/scenario/jitter.ts'
 import { formatRoughSeed, parseRoughNumber } from '../simulator/simulation/scenario/rough-runs.ts'
+import { formatShortWriteSeed } from '../simulator/simulation/scenario/short-write-runs.ts'
 
 interface SearchTraits {
   /** Returns the seed label of the run with this number. Saved failures store it. */
@@ -54,6 +55,17 @@ export const searchTraits = {
     formatName: formatJitterSeed,
     storesPlan: true,
     counters: { runs: 'jitterRuns', undecided: 'undecidedJitter', events: 'eventsOfJitterRuns' },
+  },
+  'short-write': {
+    formatSeed: formatShortWriteSeed,
+    parseNumber: createParser(/^short-write (-?\d+)$/),
+    formatName: formatShortWriteSeed,
+    storesPlan: true,
+    counters: {
+      runs: 'shortWriteRuns',
+      undecided: 'undecidedShortWrite',
+      events: 'eventsOfShortWriteRuns',
+    },
   },
   guided: {
     formatSeed: (number) => `game ${number}`,

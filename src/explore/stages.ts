@@ -1,7 +1,7 @@
 // The order, the budgets and the end of a campaign. Every front end executes what `listWork` yields.
 //
-// Systematic, dense and race runs come first, then the seeds, and then jitter, guided, rough and
-// long runs, whose budgets follow from the runs before them. For async code under `chaos()`, seeds
+// Systematic, dense and race runs come first, then the seeds, and then the runs of all the other
+// searches, whose budgets follow from the runs before them. For async code under `chaos()`, seeds
 // and guided runs find most bugs sooner, so a campaign that ends at its first failure has the
 // systematic runs last.
 //
@@ -196,6 +196,8 @@ export function countFinalRuns(
   switch (kind) {
     case 'jitter':
       return countJitterRuns(scenario, tally) - countRuns(tally, kind)
+    case 'short-write':
+      return countShortWriteRuns(tally) - countRuns(tally, kind)
     case 'guided':
       return countAffordableGuidedRuns(scenario, tally, efforts[effort].guided)
     case 'rough':
@@ -215,6 +217,14 @@ function countJitterRuns(scenario: Scenario, tally: Tally): number {
     tally.hasConcurrentSockets ||
     Object.keys(scenario.nodes).some((node) => listServiceJitter(scenario, node).length > 0)
   return mayDiffer ? jitterRunsMin + Math.floor(tally.seeds / seedsPerJitterRun) : 0
+}
+
+/** A short write often shows only if no later write replaces it. */
+const shortWriteRunsMin = 16
+const seedsPerShortWriteRun = 2
+
+function countShortWriteRuns({ hasFullDisk, seeds }: Tally): number {
+  return hasFullDisk ? shortWriteRunsMin + Math.floor(seeds / seedsPerShortWriteRun) : 0
 }
 
 /** For a pass: names the searches that were left out, if these seeds would have paid for a run. */
@@ -239,7 +249,8 @@ export function estimateProgress(schedule: CampaignSchedule, tally: Tally): numb
     planned += computeGuidedBudget(scenario, projected, effort.guided)
   if (searches.includes('rough')) planned += getRoughShare(seeds, effort.rough) * planned
   if (searches.includes('jitter')) planned += countJitterRuns(scenario, projected) * costPerSeed
-  const spent = estimateCost(tally) + sumBy(['jitter', 'rough'] as const, getSpent)
+  if (searches.includes('short-write')) planned += countShortWriteRuns(projected) * costPerSeed
+  const spent = estimateCost(tally) + sumBy(['jitter', 'short-write', 'rough'] as const, getSpent)
   const beforeSeeds = sumBy(kindsBeforeSeeds, getSpent)
   return Math.min(1, (beforeSeeds + spent) / (beforeSeeds + planned))
 }

@@ -4,13 +4,14 @@ import { readFileSync } from 'node:fs'
 import * as fc from 'fast-check'
 import { simulated } from 'lightcone/inline'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { ms, type Scenario } from '../../src/engine.ts'
+import { at, diskFault, ms, type Scenario } from '../../src/engine.ts'
 import { searchKinds } from '../../src/explore/run-kinds.ts'
 import { runTrials } from '../../src/learn/exercises/trials.ts'
 import { createRunner } from '../../src/runner/workers/mutate-worker.ts'
 import { check, plans } from '../../src/testing/fast-check.ts'
 import { testSuite } from '../../src/testing/vitest.ts'
 import { createProbe, probeFaults, type RunLog, runInTasks } from '../explore/probe-scenario.ts'
+import { inlineProgram } from '../programs/inline-programs.ts'
 
 const operations = fc.array(fc.constant(1), { minLength: 1, maxLength: 2 })
 
@@ -41,9 +42,12 @@ const frontEnds: Record<string, FrontEnd> = {
     check(scenario, { plan, runs, seed: 1, corpus: false })
   }),
   '`simulated`': inTest((_scenario, seeds, log) => {
-    const options = { seeds, operations, faults: probeFaults, healAt: ms(50) }
+    const writer = inlineProgram(`fs.mkdir('a', () => {})`)
+    const faults = [...probeFaults, at(0, diskFault('writer', 'full'))]
+    const options = { seeds, operations, faults, healAt: ms(50) }
     return simulated({ ...options, corpus: false, diagnostics: 'off' }, async (sim) => {
       log.add()
+      sim.node('writer', writer)
       sim.node('server', (node) => node.onMessage(() => 1))
       await sim.call('server', { type: 'get' }, ms(20)).catch(() => undefined)
     })
@@ -88,7 +92,7 @@ it('the table has every front end and every search', () => {
 describe.each(rows)('%s', { tags: 'slow' }, (name, ...cells) => {
   const listed = searchKinds.filter((_kind, index) => cells[index] === 'yes')
   const register = (isReal: boolean, seeds: number) => {
-    const { scenario, log } = createProbe({ isReal })
+    const { scenario, log } = createProbe({ isReal, hasFullDisk: isReal })
     frontEnds[name]!(scenario, seeds, log)
     return log
   }

@@ -2,9 +2,11 @@
 
 import {
   always,
+  at,
   crashes,
   defineNode,
   defineProgram,
+  diskFault,
   ms,
   type Scenario,
   serviceFaults,
@@ -29,7 +31,7 @@ export class RunLog {
   /** Adds the run in progress, and returns its label. */
   add(): string {
     const seed = activeSimulation?.plan.seed ?? ''
-    if (/^(?:[a-z ]+ )?-?[\d.]+$/.test(seed)) this.labels.add(seed)
+    if (/^(?:[a-z -]+ )?-?[\d.]+$/.test(seed)) this.labels.add(seed)
     return seed
   }
 
@@ -40,7 +42,7 @@ export class RunLog {
 }
 
 export function getKind(label: string): string {
-  return /^[a-z]+/.exec(label)?.[0].replace('game', 'guided') ?? 'seed'
+  return /^[a-z][a-z-]*/.exec(label)?.[0].replace('game', 'guided') ?? 'seed'
 }
 
 /** `flaw` violates the property `flawless`, and `bug` the property `correct`. */
@@ -48,6 +50,7 @@ type Behaviour = 'flaw' | 'bug' | 'crash' | 'livelock' | 'nondeterminism'
 
 interface ProbeOptions {
   readonly isReal?: boolean
+  readonly hasFullDisk?: boolean
   /** Returns what the server does in the run with this label. */
   readonly behave?: (label: string) => readonly Behaviour[]
 }
@@ -66,7 +69,11 @@ const client = defineProgram('client', {
   },
 })
 
-export function createProbe({ isReal = false, behave = () => [] }: ProbeOptions = {}) {
+export function createProbe({
+  isReal = false,
+  hasFullDisk = false,
+  behave = () => [],
+}: ProbeOptions = {}) {
   const log = new RunLog()
   let bootCount = 0
   const server = defineNode('server', {
@@ -77,7 +84,12 @@ export function createProbe({ isReal = false, behave = () => [] }: ProbeOptions 
       if (state.behaviours.includes('livelock')) ctx.after(1, 'spin')
       if (state.behaviours.includes('nondeterminism')) state.noise = ++bootCount
     },
-    on: { get: (_state, _message, ctx) => ctx.reply({ type: 'value' }) },
+    on: {
+      get(_state, _message, ctx) {
+        if (hasFullDisk) ctx.disk.append('log', Uint8Array.of(1))
+        ctx.reply({ type: 'value' })
+      },
+    },
     timeout: {
       spin: (_state, ctx) => {
         ctx.after(1, 'spin')
@@ -94,7 +106,7 @@ export function createProbe({ isReal = false, behave = () => [] }: ProbeOptions 
       title: 'Probe',
       nodes: { server: { ...spec, definition: { ...spec.definition, isReal } }, client: client() },
       network: { latency: uniform(100, 200) },
-      faults: probeFaults,
+      faults: hasFullDisk ? [...probeFaults, at(0, diskFault('server', 'full'))] : probeFaults,
       until: ms(100),
       events: 200,
       holds: [forbid('correct', 'bug')],

@@ -11,6 +11,7 @@ describe.each(searchKinds)('a %s run', (kind) => {
   function createSubject(...behaviours) {
     const { scenario, flawless } = createProbe({
       isReal: true,
+      hasFullDisk: kind === 'short-write',
       behave: (label) => (getKind(label) === kind ? behaviours : []),
     })
     const violates = behaviours.includes('flaw') ? [flawless] : []
@@ -63,7 +64,10 @@ describe.each(searchKinds)('a %s run', (kind) => {
 })
 
 it('--check-determinism accepts deterministic runs of every kind', async () => {
-  const scenario = { ...createProbe({ isReal: true }).scenario, drawOperations: () => [1] }
+  const scenario = {
+    ...createProbe({ isReal: true, hasFullDisk: true }).scenario,
+    drawOperations: () => [1],
+  }
   const { batch, runError } = await runInTasks(scenario, seeds, { checkDeterminism: true })
   expect(runError).toBeNull()
   expect(searchKinds.filter((kind) => countRuns(batch, kind) === 0)).toEqual([])

@@ -1,4 +1,6 @@
-import { at, crash, diskFault, kill, seconds } from 'lightcone'
+import { at, crash, diskFault, kill, seconds, serviceFaults } from 'lightcone'
+import { program } from 'lightcone/host'
+import { simulated } from 'lightcone/inline'
 import { describe, expect, it } from 'vitest'
 import { drivers } from './drivers.mjs'
 import { createScenario, getOutput, runSimulated, writeScript } from './programs.ts'
@@ -87,5 +89,25 @@ describe.each(drivers)('%s', (driver) => {
     const faults = [at(seconds(1), diskFault('app', kind))]
     const output = runSimulated(writeScript(driver, code), { faults })
     expect(output).toEqual(['ok', message, message, '0'])
+  })
+
+  it('disk-error fails each commit in two ways, and rolls it back', async () => {
+    const code = `const db = new Database('app.db'), insert = 'insert into t values (1);'
+      while (attempt(() => db.exec('create table t (n)')) !== 'ok');
+      const results = [insert, 'begin;' + insert + 'commit'].map((sql) => attempt(() => db.exec(sql)))
+      const count = value(db, 'select count(*) from t')
+      require('assert').equal(count, results.filter((result) => result === 'ok').length)`
+    const check = (source) => {
+      const app = program(writeScript(driver, source))
+      const faults = [serviceFaults({ kinds: ['disk-error'] })]
+      return simulated({ faults, seeds: 2, corpus: false }, (sim) => {
+        sim.node('app', app)
+        return sim.sleep(lasts)
+      })
+    }
+    expect((await check(code)).callCoverage.singleFaults).toBe(6)
+    await expect(check(`${code}; require('assert').equal(results[1], 'ok')`)).rejects.toThrow(
+      'inject ENOSPC into `sqlite insert:t` #2 on app',
+    )
   })
 })

@@ -18,12 +18,12 @@ export interface NamedSend extends Pick<Call, 'from' | 'to' | 'name' | 'nth'> {
   readonly at: Micros
 }
 
-/** Lists the requests and replies of a run, by time. A local call counts only if it was held. */
+/** Lists the requests and replies of a run, by time. A local call counts only if a fault hit it. */
 export function listSends(calls: readonly Call[]): NamedSend[] {
   const sends: NamedSend[] = []
   for (const call of calls) {
     const { from, to, name, nth, request, reply } = call
-    if (isLocal(call) && !request.heldFor && !reply?.heldFor) continue
+    if (isLocal(call) && !request.heldFor && !reply?.heldFor && !request.diskError) continue
     sends.push({ from, to, name, nth, phase: 'request', at: request.at })
     if (reply !== null) sends.push({ from, to, name, nth, phase: 'reply', at: reply.at })
   }

@@ -37,9 +37,10 @@ export function identifyLink({ from, to }: Pick<Call, 'from' | 'to'>): string {
   return `${from} ${to}`.replace(/\d+/g, '')
 }
 
-/** A poll that finds nothing differs from one that does. */
+/** A poll that finds nothing differs from one that does, as does an `open` that creates a file. */
 export function identifySite(call: Call): string {
-  const { name, variant, outcome } = call
+  const { name, outcome, possibleErrors = [] } = call
+  const variant = [call.variant, ...possibleErrors].join()
   return `${identifyLink(call)} ${name} ${variant} ${findOperation(call)} ${outcome === 'empty'}`
 }
 

@@ -11,7 +11,8 @@ export const failureModes: readonly RankedMode[] = sortBy(
       (mode): RankedMode => ({ kind, target: 'to', duration: 0, ...mode }),
     ),
   ),
-  ({ rank }) => rank,
+  // A mode's index decides the order of its calls, so the optional disk errors come last.
+  ({ kind, rank }) => (kind === 'disk-error' ? Number.MAX_VALUE : rank),
 )
 
 /** These are also tried in pairs, and at later calls of the same name. */
@@ -20,6 +21,10 @@ export const basicModes: readonly RankedMode[] = failureModes.filter(
 )
 
 export const lossModes: readonly RankedMode[] = failureModes.filter(({ kind }) => kind === 'drop')
+
+export const diskModes: readonly RankedMode[] = failureModes.filter(
+  ({ kind }) => kind === 'disk-error',
+)
 
 const delayModes = failureModes.filter(({ kind }) => kind === 'delay')
 const briefDelay = Math.min(...delayModes.map(({ duration }) => duration))
@@ -67,11 +72,13 @@ export const afterEffectModes: readonly (readonly RankedMode[])[] = [
 
 /**
  * These are repeated after the recovery from them: the basic modes, and each kind's likeliest for the
- * caller and for the callee. A delay needs no recovery.
+ * caller and for the callee. A delay or disk error needs no recovery.
  */
 export const outageModes: readonly RankedMode[] = [
   ...groupBy(
-    failureModes.filter(({ kind, truncates }) => kind !== 'delay' && !truncates),
+    failureModes.filter(
+      ({ kind, truncates }) => kind !== 'delay' && kind !== 'disk-error' && !truncates,
+    ),
     ({ kind, target }) => `${kind} ${target}`,
   ).values(),
 ].flatMap((modes) => modes.filter((mode, index) => index === 0 || basicModes.includes(mode)))

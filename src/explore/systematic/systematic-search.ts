@@ -261,9 +261,12 @@ export class SystematicSearch {
     if (!this.isService || this.hasFailed) return []
     const { queue, workloadSites } = this.planner
     const untested = queue.listRemaining('calls').filter(({ site }) => !this.triedSites.has(site))
+    const hasRaces = this.scenario.faults.some(
+      (it) => isServiceFaults(it) && it.service.delaysManyCalls,
+    )
     return [
       ...describeFailedBaseline(this.baselineCalls, this.scenario),
-      ...describeMissingTraffic(this.baselineCalls),
+      ...(hasRaces ? describeMissingTraffic(this.baselineCalls) : []),
       ...describeUntestedCalls(untested.map(({ site }) => workloadSites.get(site)!)),
     ]
   }
@@ -283,7 +286,11 @@ export class SystematicSearch {
       (mode) =>
         !settings.some(({ kinds }) => kinds.includes(mode.kind)) &&
         models.some((model) =>
-          baselineCalls.some((call) => model.createAction(call, { ...mode, phase: 'request' })),
+          baselineCalls.some((call) =>
+            mode.kind === 'disk-error'
+              ? model.suggestsDiskErrors(call)
+              : model.createAction(call, { ...mode, phase: 'request' }),
+          ),
         ),
     )
     return [...new Set(applicable.map(({ kind }) => kind))]

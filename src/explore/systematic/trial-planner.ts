@@ -27,6 +27,7 @@ import {
 import {
   afterEffectModes,
   basicModes,
+  diskModes,
   failureModes,
   firstModes,
   getLaterWriteRank,
@@ -187,14 +188,18 @@ export class TrialPlanner {
   private addPairsBySite(parent: Trial, later: readonly Call[], pairsAllSites: boolean): void {
     const { mode, fault } = parent
     if (fault.action.type === 'kill' && mode.target === 'from') {
-      const first = later.find((call) => call.from === fault.from && getLayer(call) === 0)
+      const first = later.find(
+        (call) => call.from === fault.from && !isLocal(call) && getLayer(call) === 0,
+      )
       if (first !== undefined) this.addTrials('restart', first, [mode], parent)
     }
+    // After a short write, the rest is usually refused.
+    const retryModes = mode.error === 'short-write' ? diskModes : [mode]
     const isLoss = mode.kind === 'drop' || mode.kind === 'close'
     for (const [site, [call]] of groupBySite(later)) {
       if (!this.knownSites.has(site)) this.addRevealedCall(site, call!, parent)
       else if (site === parent.site && basicModes.includes(mode))
-        this.addTrials('retry', call!, [mode], parent)
+        this.addTrials('retry', call!, retryModes, parent)
       else if (isLoss && call!.isHandshake) this.addTrials('reconnection', call!, [mode], parent)
       else if (mode.kind === 'drop' && pairsAllSites)
         this.addTrials('following', call!, firstModes, parent)
@@ -250,6 +255,7 @@ export class TrialPlanner {
    */
   private addRepeatedWrite(call: Call): void {
     if (!(call.expectsReply || isLocal(call)) || isRead(call)) return
+    this.addTrials('middle', call, diskModes)
     if (!this.addTrials('middle', call, lossModes)) this.addTrials('middle', call, lateRequestModes)
   }
 

@@ -35,6 +35,8 @@ interface RunningCall {
   changeCount: number
   /** When its latest change takes effect. */
   changedAt?: Micros
+  /** Describes its short write, if it had one. */
+  shortWrite?: string
 }
 
 /** A commit or an `fsyncSync`, which returns within its event although it ends later. */
@@ -96,7 +98,7 @@ export class FileActivity {
       text: isSync ? text.replace('(', 'Sync(') : text,
       origin: this.notes.captureOrigin(),
     }
-    const call = { action, changeCount: 0 }
+    const call: RunningCall = { action, changeCount: 0 }
     const touched = listTouchedPaths(name, args, this.paths)
     const report = (outcome: string) => {
       for (const path of touched) {
@@ -125,7 +127,8 @@ export class FileActivity {
         const truncates = name === 'open' && /^w/.test(String(args[1]))
         if (call.changeCount > 0 || !(DESCRIPTOR_CALLS.test(name) || isOnProjectFile(text)))
           report(
-            formatFileResult(name, args, step.value, this.getTime()) ||
+            (/^writev?$/.test(name) && call.shortWrite) ||
+              formatFileResult(name, args, step.value, this.getTime()) ||
               (truncates ? ' leaves the file empty' : isSync ? '' : ' completes'),
           )
         return step
@@ -136,7 +139,7 @@ export class FileActivity {
           !text.includes("'/app/node_modules/") &&
           !(isProbe && this.foldProbe(text, touched[0]!))
         )
-          report(` fails with ${code}`)
+          report(`${call.shortWrite ? `${call.shortWrite}, and` : ''} fails with ${code}`)
         throw error
       } finally {
         this.running = null
@@ -204,6 +207,11 @@ export class FileActivity {
     this.probes ??= { at: this.getTime(), paths: new Set() }
     this.probes.paths.add(path)
     return true
+  }
+
+  noteShortWrite(count: number, length: number): void {
+    this.notes.isAnomaly = true
+    if (this.running !== null) this.running.shortWrite = ` stores only ${count} of ${length} bytes`
   }
 
   noteChange(change: ContentChange | NameChange, at: Micros): void {

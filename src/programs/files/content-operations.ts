@@ -57,12 +57,14 @@ function* write(fd: number, data: Data, ...args: unknown[]): IoSteps<number> {
     typeof data === 'string'
       ? [toBuffer(data, args[1] as BufferEncoding), parsePosition(args[0])]
       : parseBufferArgs(data, args)
-  if (fd === 1 || fd === 2) getOutput().write(fd, bytes.toString())
-  else {
-    yield 'write'
-    if (getOpenFiles().write(fd, bytes, position)) yield* fsync(fd)
+  if (fd === 1 || fd === 2) {
+    getOutput().write(fd, bytes.toString())
+    return bytes.length
   }
-  return bytes.length
+  yield 'write'
+  const { count, needsSync } = getOpenFiles().write(fd, bytes, position)
+  if (needsSync) yield* fsync(fd)
+  return count
 }
 
 function* read(fd: number, view: ArrayBufferView, ...args: unknown[]): IoSteps<number> {
@@ -109,7 +111,9 @@ function createFileWriter(flag: string) {
       throw createInvalidArgTypeError('data', 'string', data)
     const options = normalizeOptions(rawOptions)
     return withOpenFile(file, flag, options, function* (fd) {
-      yield* write(fd, toBuffer(data, options.encoding))
+      let rest = toBuffer(data, options.encoding)
+      do rest = rest.subarray(yield* write(fd, rest))
+      while (rest.length > 0)
       if (options.flush) yield* fsync(fd)
     })
   }

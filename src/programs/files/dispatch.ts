@@ -2,12 +2,13 @@
 
 import { mapValues } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
+import type { LocalTransfer } from '../../simulator/simulation/calls/local-calls.ts'
 import { type AnyFunction, type Callback, toCallbackArgs } from '../builtins/callbacks.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { contentOperations } from './content-operations.ts'
 import { directoryOperations } from './directory-operations.ts'
-import { FileCall } from './file-call.ts'
+import { FileCall, runStep, startBlockingCall } from './file-call.ts'
 import type { IoSteps } from './io-steps.ts'
 import { metadataReads, metadataWrites } from './metadata-operations.ts'
 
@@ -62,11 +63,14 @@ function startOperation(name: string, args: unknown[], isSync: boolean): IoSteps
 
 export function callSync(name: string, args: unknown[]): unknown {
   const steps = startOperation(name, args, true)
-  for (let step = steps.next(); ; step = steps.next()) {
+  let request: LocalTransfer | undefined
+  for (let step = steps.next(); ; step = runStep(steps, request)) {
     if (step.done) {
       recordOperation(name, args)
       return step.value
     }
+    // Only a call that waits for the disk is counted, so a line of output shifts no fault.
+    request ??= startBlockingCall(currentProcess(), `fs.${name}Sync`, args[0])
     currentProcess().block(
       step.value === 'fsync'
         ? sampleLatency('fsync')
@@ -89,7 +93,7 @@ export function callWithCallback(name: string, args: unknown[], callback: Callba
   const steps = startOperation(name, args, false)
   const call = new FileCall(currentProcess(), name, args[0])
   const advance = (isFirst = false): void => {
-    const [error, step] = toCallbackArgs(() => steps.next()) as [
+    const [error, step] = toCallbackArgs(() => runStep(steps, call.diskRequest)) as [
       unknown,
       ReturnType<IoSteps['next']>?,
     ]

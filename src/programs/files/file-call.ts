@@ -1,7 +1,45 @@
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { LocalCalls, LocalTransfer } from '../../simulator/simulation/calls/local-calls.ts'
+import type { SimulatedEnvironment } from '../../simulator/simulation/loop/simulated-environment.ts'
 import type { EmulatedProcess } from '../emulated-process.ts'
 import { findLocalCalls, startLocalWork } from '../loop/local-work.ts'
+import type { IoSteps } from './io-steps.ts'
+import { getOpenFiles } from './open-files.ts'
+
+function findDiskCalls({ host }: EmulatedProcess): LocalCalls | null {
+  return (host.environment as SimulatedEnvironment).diskCalls ?? null
+}
+
+/** For disk errors, a descriptor stands for its path, so that each file gets its own trials. */
+function getSubject(owner: EmulatedProcess, file: unknown): string {
+  if (file instanceof URL) return file.pathname
+  if (typeof file === 'string') return file
+  if (typeof file !== 'number' || findDiskCalls(owner) === null) return ''
+  return getOpenFiles().findPath(file) ?? ''
+}
+
+/** Reports a synchronous call, if the run lists or injects disk errors. */
+export function startBlockingCall(
+  owner: EmulatedProcess,
+  name: string,
+  file: unknown,
+): LocalTransfer | undefined {
+  const request = findDiskCalls(owner)?.request(owner.host.id, {
+    name,
+    subject: getSubject(owner, file),
+    isBlocking: true,
+  })
+  request?.markDelivered()
+  return request
+}
+
+/** Runs the next step of a call, under its disk error if it has one. */
+export function runStep(
+  steps: IoSteps,
+  request: LocalTransfer | undefined,
+): ReturnType<IoSteps['next']> {
+  return request ? getOpenFiles().volume.runCall(request, () => steps.next()) : steps.next()
+}
 
 /**
  * Schedules the steps of one asynchronous `fs` call. Its thread can be slow before the call takes
@@ -17,9 +55,14 @@ export class FileCall {
   /** @param file The call's first argument. */
   constructor(owner: EmulatedProcess, name: string, file: unknown) {
     this.owner = owner
-    this.calls = findLocalCalls(owner.host)
+    this.calls = findLocalCalls(owner.host) ?? findDiskCalls(owner)
     this.name = `fs.${name}`
-    this.subject = file instanceof URL ? file.pathname : typeof file === 'string' ? file : ''
+    this.subject = getSubject(owner, file)
+  }
+
+  /** The request, once it is made, if the run lists or injects disk errors. */
+  get diskRequest(): LocalTransfer | undefined {
+    return findDiskCalls(this.owner) === null ? undefined : this.request
   }
 
   scheduleStep(isWrite: boolean, latency: Micros, run: () => void): void {

@@ -5,6 +5,8 @@ import { inherits } from 'node:util'
 import type { Callback } from '../builtins/callbacks.ts'
 import { stream } from '../builtins/streams.ts'
 import { nextTick } from '../loop/jobs.ts'
+import { toBuffer } from '../sockets/packets.ts'
+import { createCodedError } from '../system-error.ts'
 import { normalizeOptions } from './content-operations.ts'
 import { callWithCallback } from './dispatch.ts'
 import type { Path } from './open-files.ts'
@@ -122,21 +124,29 @@ Object.assign(ReadStream.prototype, commonMethods, {
   },
 })
 
+/** Continues after a short write, like `writevAll` in Node's `internal/fs/streams`. */
+function writeAll(fileStream: FileStream, chunks: Buffer[], done: Callback): void {
+  const { fd, options, bytesWritten } = fileStream
+  const position = options.start === undefined ? null : options.start + bytesWritten
+  const data = Buffer.concat(chunks.map((chunk) => toBuffer(chunk)))
+  callWithCallback('writev', [fd, [data], position], (error, count = 0) => {
+    fileStream.bytesWritten += count as number
+    if (error || count === data.length) done(error)
+    else if (fileStream.destroyed)
+      done(
+        createCodedError('ERR_STREAM_DESTROYED', 'Cannot call write after a stream was destroyed'),
+      )
+    else writeAll(fileStream, [data.subarray(count as number)], done)
+  })
+}
+
 Object.assign(WriteStream.prototype, commonMethods, {
   destroySoon: stream.Writable.prototype.end,
   _writev(this: FileStream, chunks: { chunk: Buffer }[], done: Callback): void {
-    const { start } = this.options
-    callWithCallback(
-      'writev',
-      [
-        this.fd,
-        chunks.map(({ chunk }) => chunk),
-        start === undefined ? null : start + this.bytesWritten,
-      ],
-      (error, count = 0) => {
-        this.bytesWritten += count as number
-        done(error)
-      },
+    writeAll(
+      this,
+      chunks.map(({ chunk }) => chunk),
+      done,
     )
   },
   _final(this: FileStream, done: Callback): void {

@@ -99,6 +99,16 @@ function mkdir(path: Path, options?: Options): string | undefined {
   return options?.recursive ? (first ?? entry.path) : undefined
 }
 
+function throwOnIoError(syscall: string, path?: Path): void {
+  if (getOpenFiles().volume.meetsError('EIO'))
+    throw createFileError('EIO', syscall, path && pathToString(path))
+}
+
+function truncate(inode: Inode, size: number): void {
+  throwOnIoError('ftruncate')
+  getOpenFiles().volume.truncate(inode, Math.max(0, size))
+}
+
 function rm(path: Path, options: Options): void {
   const files = getOpenFiles()
   if (options?.force && !files.peek(path, false)) return
@@ -109,6 +119,7 @@ function rm(path: Path, options: Options): void {
       `Path is a directory: rm returned EISDIR (is a directory) ${path}`,
     )
   for (const name of [...entry.inode.entries.keys()]) rm(`${entry.path}/${name}`, options)
+  throwOnIoError(entry.inode.kind === 'directory' ? 'rmdir' : 'unlink', path)
   files.volume.updateEntries({ ...entry, inode: undefined })
 }
 
@@ -123,6 +134,7 @@ function rename(oldPath: Path, newPath: Path): void {
   if (to.inode && isDirectory !== (to.inode.kind === 'directory'))
     throw createFileError(isDirectory ? 'ENOTDIR' : 'EISDIR', 'rename', pathToString(oldPath))
   if (to.inode?.entries.size) throw createFileError('ENOTEMPTY', 'rename', pathToString(oldPath))
+  throwOnIoError('rename', oldPath)
   files.volume.updateEntries({ ...from, inode: undefined }, { ...to, inode: from.inode })
 }
 
@@ -182,7 +194,9 @@ export const metadataWrites = {
   link(existing: Path, path: Path): void {
     const { inode } = getOpenFiles().resolveExisting(existing, 'link', false)
     if (inode.kind === 'directory') throw createFileError('EPERM', 'link', pathToString(existing))
-    getOpenFiles().volume.updateEntries({ ...getOpenFiles().resolveNew(path, 'link'), inode })
+    const entry = getOpenFiles().resolveNew(path, 'link')
+    throwOnIoError('link', existing)
+    getOpenFiles().volume.updateEntries({ ...entry, inode })
   },
   symlink(target: Path, path: Path): void {
     getOpenFiles().volume.create(
@@ -194,11 +208,8 @@ export const metadataWrites = {
   truncate(path: Path, size = 0): void {
     const { inode } = getOpenFiles().resolveExisting(path, 'open')
     if (inode.kind === 'directory') throw createFileError('EISDIR', 'open', pathToString(path))
-    getOpenFiles().volume.truncate(inode, Math.max(0, size))
+    truncate(inode, size)
   },
   ftruncate: (fd: number, size = 0) =>
-    getOpenFiles().volume.truncate(
-      getOpenFiles().getOpenFile(fd, 'ftruncate').inode,
-      Math.max(0, size),
-    ),
+    truncate(getOpenFiles().getOpenFile(fd, 'ftruncate').inode, size),
 }

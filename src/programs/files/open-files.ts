@@ -13,6 +13,8 @@ export type Path = string | Buffer | URL
 interface OpenFile {
   readonly inode: Inode
   readonly flags: number
+  /** As it was opened; absent for a device. */
+  readonly path?: string | undefined
   position: number
 }
 
@@ -133,19 +135,23 @@ class OpenFiles {
     if (inode.kind === 'directory' && flags & (O_WRONLY | O_RDWR))
       throw createFileError('EISDIR', 'open', pathToString(path))
     if (flags & O_TRUNC && entry.inode) this.volume.truncate(inode, 0)
-    return this.addDescriptor(inode, flags)
+    return this.addDescriptor(inode, flags, pathToString(path))
   }
 
-  private addDescriptor(inode: Inode, flags: number): number {
+  private addDescriptor(inode: Inode, flags: number, path?: string): number {
     const free = this.descriptors.indexOf(undefined, 3)
     const fd = free < 0 ? this.descriptors.length : free
-    this.descriptors[fd] = { inode, flags, position: 0 }
+    this.descriptors[fd] = { inode, flags, path, position: 0 }
     return fd
   }
 
   close(fd: number): void {
     this.getOpenFile(fd, 'close')
     if (fd >= devices.length) this.descriptors[fd] = undefined
+  }
+
+  findPath(fd: number): string | undefined {
+    return this.descriptors[fd]?.path
   }
 
   getOpenFile(fd: number, syscall: string): OpenFile {
@@ -168,16 +174,16 @@ class OpenFiles {
     return bytes
   }
 
-  /** Returns true if the file was opened with O_SYNC or O_DSYNC, so the caller must fsync. */
-  write(fd: number, bytes: Uint8Array, position: number): boolean {
+  /** Returns the count of bytes stored, and whether O_SYNC or O_DSYNC requires an fsync. */
+  write(fd: number, bytes: Uint8Array, position: number): { count: number; needsSync: boolean } {
     const file = this.getOpenFile(fd, 'write')
     const { inode, flags } = file
     if (!(flags & (O_WRONLY | O_RDWR))) throw createFileError('EBADF', 'write')
-    if (inode === this.nullDevice) return false
+    if (inode === this.nullDevice) return { count: bytes.length, needsSync: false }
     const offset = flags & O_APPEND ? inode.contents.size : position < 0 ? file.position : position
-    this.volume.write(inode, offset, bytes)
-    if (position < 0) file.position = offset + bytes.length
-    return (flags & (O_SYNC | O_DSYNC)) !== 0
+    const count = this.volume.write(inode, offset, bytes)
+    if (position < 0) file.position = offset + count
+    return { count, needsSync: (flags & (O_SYNC | O_DSYNC)) !== 0 }
   }
 
   private noteMissing(path: Path): void {

@@ -4,7 +4,8 @@ import { groupBy } from '../../simulator/data/collections.ts'
 import { epoch } from '../../simulator/kernel/epoch.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
-import type { DiskFaultKind } from '../../simulator/storage/disk.ts'
+import type { LocalTransfer } from '../../simulator/simulation/calls/local-calls.ts'
+import type { DiskError, DiskFaultKind } from '../../simulator/storage/disk.ts'
 import { now } from '../builtins/clocks.ts'
 import { findDescriber } from '../describe/program-describer.ts'
 import { currentProcess } from '../emulated-process.ts'
@@ -47,6 +48,10 @@ const MAX_SYMLINK_DEPTH = 40
  */
 export class Volume {
   readonly watchers = new Set<VolumeWatcher>()
+  /** The call that is executing a step, if the run lists or injects disk errors. */
+  private currentCall: LocalTransfer | undefined
+  /** The calls, and on a full disk the files, that have had a short write and get no more space. */
+  private readonly outOfSpace = new Set<LocalTransfer | Inode>()
   private readonly host: NodeInstance
   private readonly launch: LaunchConfig
   private readonly journal = new UnsyncedChanges<NameChange>(makeNamesDurable)
@@ -100,7 +105,10 @@ export class Volume {
   }
 
   create(entry: Entry, kind: Inode['kind'], syscall: string): Inode {
-    if (this.recordFaultIfActive('full')) throw createFileError('ENOSPC', syscall, entry.path)
+    // An empty file needs no data block.
+    const needsSpace = kind !== 'file' || !currentProcess().hasFault('short-writes')
+    if (this.meetsError('ENOSPC') || (needsSpace && this.recordFaultIfActive('full')))
+      throw createFileError('ENOSPC', syscall, entry.path)
     const inode = new Inode(kind, ++this.inodeCount, now())
     this.updateEntries({ ...entry, inode })
     return inode
@@ -134,10 +142,47 @@ export class Volume {
     return bytes
   }
 
-  write(inode: Inode, offset: number, data: Uint8Array): void {
-    if (data.length === 0) return
-    if (this.recordFaultIfActive('full')) throw createFileError('ENOSPC', 'write')
-    this.changeContents(inode, { offset, bytes: Buffer.from(data) })
+  /** Stores the bytes that fit and returns their count. It fails only if none do. */
+  write(inode: Inode, offset: number, data: Uint8Array): number {
+    if (data.length === 0) return 0
+    const count = this.allocate(inode, data.length)
+    if (count === 0) throw createFileError('ENOSPC', 'write')
+    this.changeContents(inode, { offset, bytes: Buffer.from(data.subarray(0, count)) })
+    if (count < data.length) currentProcess().describer?.files.noteShortWrite(count, data.length)
+    return count
+  }
+
+  /** Returns how many bytes of a write fit on the disk. */
+  private allocate(inode: Inode, length: number): number {
+    if (this.recordFaultIfActive('full'))
+      return currentProcess().hasFault('short-writes') ? this.allocateLastBytes(inode, length) : 0
+    this.outOfSpace.delete(inode)
+    if (this.meetsError('ENOSPC') || this.outOfSpace.has(this.currentCall!)) return 0
+    const isShort = length > 1 && this.meetsError('short-write')
+    return isShort ? this.allocateLastBytes(this.currentCall!, length) : length
+  }
+
+  private allocateLastBytes(recipient: LocalTransfer | Inode, length: number): number {
+    if (this.outOfSpace.has(recipient)) return 0
+    this.outOfSpace.add(recipient)
+    return Math.floor(length / 2)
+  }
+
+  /** Runs a step of a call, which meets the disk error that a fault may have given it. */
+  runCall<Result>(call: LocalTransfer | undefined, step: () => Result): Result {
+    const outerCall = this.currentCall
+    this.currentCall = call
+    try {
+      return step()
+    } finally {
+      this.currentCall = outerCall
+    }
+  }
+
+  /** Notes that the current call can have this error here, and returns whether it does. */
+  meetsError(error: DiskError): boolean {
+    this.currentCall?.addPossibleError(error)
+    return this.currentCall?.diskError === error
   }
 
   truncate(inode: Inode, size: number): void {
@@ -147,7 +192,7 @@ export class Volume {
   /** Completes an fsync. It does not cover data written after `startedAt`. */
   sync(inode: Inode, startedAt: Micros): void {
     const { unsynced } = inode
-    if (this.recordFaultIfActive('fsync-fails')) {
+    if (this.meetsError('EIO') || this.recordFaultIfActive('fsync-fails')) {
       unsynced.drop(this.time)
       throw createFileError('EIO', 'fsync')
     }

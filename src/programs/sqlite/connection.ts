@@ -2,6 +2,7 @@
 // every execution through `execute`, which saves its commit to the simulated disk.
 
 import { getOrCreate } from '../../simulator/data/collections.ts'
+import type { LocalTransfer } from '../../simulator/simulation/calls/local-calls.ts'
 import {
   formatSqlCall,
   formatSqlResult,
@@ -9,12 +10,14 @@ import {
   isEmptySqlResult,
 } from '../describe/sql-text.ts'
 import { currentProcess, perProcess } from '../emulated-process.ts'
+import { startBlockingCall } from '../files/file-call.ts'
 import { type DatabaseFile, openDatabaseFile } from './database-file.ts'
 import { callNative, type Engine, type EngineConnection, type NativeObject } from './engine.ts'
 import { getOpenConnections, noteUse } from './open-connections.ts'
 import { findPureCalls, mentionsDateFunction, type PureCalls } from './pure-calls.ts'
 import {
   findRefusal,
+  isCommit,
   isQuery,
   isWrite,
   nameStatement,
@@ -227,8 +230,9 @@ export class Connection {
     const canWrite = !isQuery(statement)
     const canCommit = canWrite || real.isInTransaction()
     this.hasSetLockingMode ||= pragma?.name === 'locking_mode'
+    const call = canWrite ? this.startCommitCall(statement) : undefined
     try {
-      const fault = canWrite ? file.findFault(this.syncLevel) : null
+      const fault = canWrite ? file.findFault(this.syncLevel, call?.diskError) : null
       const runOnFile = canWrite ? () => file.runAsOpenedAt(this.path, run) : run
       const result = fault ? this.runOnFaultyDisk(statement, fault, runOnFile) : runOnFile()
       if (isWrite(statement)) this.firstWrite ??= statement
@@ -242,30 +246,43 @@ export class Connection {
     } finally {
       // A statement that fails can still commit, as with INSERT OR FAIL.
       if (canCommit && !owner.hasExited && !real.isInTransaction())
-        this.saveCommit(file, this.firstWrite ?? statement)
+        this.saveCommit(file, this.firstWrite ?? statement, call)
     }
   }
 
-  private saveCommit(file: DatabaseFile, statement: Statement): void {
+  /** Reports a statement that is about to commit a write as a call, which a disk error can fail. */
+  private startCommitCall(statement: Statement): LocalTransfer | undefined {
+    const commitsItself = isWrite(statement) && !this.real.isInTransaction()
+    const write = isCommit(statement) ? this.firstWrite : commitsItself ? statement : null
+    if (write === null) return undefined
+    return startBlockingCall(this.owner, `sqlite ${nameStatement(write)}`, this.path)
+  }
+
+  private saveCommit(file: DatabaseFile, statement: Statement, call?: LocalTransfer): void {
     this.firstWrite = null
-    file.saveCommit(nameStatement(statement), {
-      syncLevel: this.syncLevel,
-      isExclusive: this.hasSetLockingMode,
-      readPragma: (name) => this.query(`pragma ${name}`),
-    })
+    file.saveCommit(
+      nameStatement(statement),
+      {
+        syncLevel: this.syncLevel,
+        isExclusive: this.hasSetLockingMode,
+        readPragma: (name) => this.query(`pragma ${name}`),
+      },
+      call,
+    )
   }
 
   /** Fails a statement that would commit a write, before the engine can commit it. */
   private runOnFaultyDisk<Result>(
-    { verb, pragma }: Statement,
+    statement: Statement,
     fault: keyof typeof FAULT_ERRORS,
     run: () => Result,
   ): Result {
+    const { verb, pragma } = statement
     const fail = () => {
       this.owner.host.environment.recordDiskFault(fault)
       return this.engine.createError(FAULT_ERRORS[fault])
     }
-    if ((verb === 'commit' || verb === 'end') && this.firstWrite !== null) {
+    if (isCommit(statement) && this.firstWrite !== null) {
       this.query('rollback')
       throw fail()
     }

@@ -4,7 +4,9 @@
 // that a journal protects is one atomic change, and any other is a series of page writes.
 
 import type { Micros } from '../../simulator/kernel/time.ts'
+import type { LocalTransfer } from '../../simulator/simulation/calls/local-calls.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
+import type { DiskError } from '../../simulator/storage/disk.ts'
 import { currentProcess, perProcess } from '../emulated-process.ts'
 import { sampleLatency } from '../files/dispatch.ts'
 import type { ContentChange, Entry, Inode } from '../files/inode.ts'
@@ -127,19 +129,26 @@ export class DatabaseFile implements VolumeWatcher {
     }
   }
 
-  /** Returns the active disk fault that a commit would meet. */
-  findFault(syncLevel: number): 'full' | 'fsync-fails' | null {
+  /** Returns the disk fault that a commit would meet: an active one, or that of its call's error. */
+  findFault(syncLevel: number, error: DiskError | undefined): 'full' | 'fsync-fails' | null {
     const { faults } = currentProcess().host.disk
-    if (faults.has('full')) return 'full'
-    return faults.has('fsync-fails') && this.syncsEachCommit(syncLevel) ? 'fsync-fails' : null
+    if (faults.has('full') || error === 'ENOSPC') return 'full'
+    const failsSync = faults.has('fsync-fails') || error === 'EIO'
+    return failsSync && this.syncsEachCommit(syncLevel) ? 'fsync-fails' : null
   }
 
   /** Writes to the simulated disk what the last statement has committed, if anything. */
-  saveCommit(name: string, { syncLevel, isExclusive, readPragma }: CommitSettings): void {
+  saveCommit(
+    name: string,
+    { syncLevel, isExclusive, readPragma }: CommitSettings,
+    call: LocalTransfer | undefined,
+  ): void {
     const commit = useRealDisk(() =>
       this.scratch.takeCommit(this.inode.contents.bytes, isExclusive),
     )
     if (commit === null) return
+    call?.addPossibleError('ENOSPC')
+    if (this.syncsEachCommit(syncLevel)) call?.addPossibleError('EIO')
     this.commitName = name
     if (!this.isWal) {
       this.saveRollbackCommit(commit, String(readPragma('journal_mode')), syncLevel)

@@ -109,6 +109,10 @@ export function isQuery({ verb, tokens }: Statement): boolean {
   return !tokens.some(({ text }) => /^(into|update|delete)$/i.test(text))
 }
 
+export function isCommit({ verb }: Statement): boolean {
+  return verb === 'commit' || verb === 'end'
+}
+
 /** Whether a statement could change rows or the schema. */
 export function isWrite(statement: Statement): boolean {
   return !isQuery(statement) && statement.pragma === null && !TRANSACTION_VERBS.test(statement.verb)

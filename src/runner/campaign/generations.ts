@@ -8,7 +8,7 @@ export interface Generation {
   readonly seeds: SeedRange
   /** Index of the first guided run; `null` if there are none. */
   readonly firstGuidedRun: number | null
-  /** Only a campaign's first generation has jitter runs, and searches between its seeds. */
+  /** Only the first generation has jitter and short-write runs, and searches between its seeds. */
   readonly isFirst?: boolean
   /** The systematic runs that come before the seeds. */
   readonly systematic?: SystematicWork | undefined

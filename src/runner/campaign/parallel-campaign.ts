@@ -222,6 +222,7 @@ export class ParallelCampaign {
     const isOffered: Record<SearchStage, boolean> = {
       systematic: systematic !== undefined,
       jitter: isFirst,
+      'short-write': isFirst,
       guided: firstGuidedRun !== null,
       rough: firstGuidedRun !== null,
       long: false,

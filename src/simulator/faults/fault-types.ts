@@ -2,7 +2,7 @@ import type { Micros } from '../kernel/time.ts'
 import type { LinkOptions } from '../network/link-behaviour.ts'
 import type { PartitionShape } from '../network/partition.ts'
 import type { DatabaseFaultKind, RuntimeFaultKind } from '../node/runtime-fault-kinds.ts'
-import type { DiskFaultKind } from '../storage/disk.ts'
+import type { DiskError, DiskFaultKind } from '../storage/disk.ts'
 import type { Delay } from './delay.ts'
 
 /**
@@ -178,12 +178,13 @@ export type CallPhase = 'request' | 'reply'
  * one. `hold` delays it by `by` µs. `answer` loses an HTTP request or reply, gives the caller an
  * error with that status, and closes the connection. A fault is injected after the step that sends
  * it. If the connection ends, the data before the request or reply arrives, and `afterBytes` counts
- * from there.
+ * from there. `disk-error` fails a program's call that changes files.
  */
 export type CallAction<Id extends string = string> =
   | { readonly type: 'drop' }
   | { readonly type: 'hold'; readonly by: Micros }
   | { readonly type: 'answer'; readonly status: number }
+  | { readonly type: 'disk-error'; readonly error: DiskError }
   | Fault<Id>
 
 /** An action on the request or reply itself. */

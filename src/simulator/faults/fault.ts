@@ -223,7 +223,8 @@ export const diskFault = <Id extends string>(
  * Makes a node's Node.js program meet a behaviour of real Node.js that is otherwise not simulated.
  * `rechunked-tcp` joins and splits the data that it reads, and `early-timers` fires its timers up
  * to 1 ms early; an async node needs `inline-early-timers` for that. Under `reordered-connections`,
- * the data on two of its sockets may arrive in either order.
+ * the data on two of its sockets may arrive in either order. Under `short-writes`, a full disk
+ * stores a part of a write.
  * @example
  * faults: [at(0, runtimeFault('server', 'rechunked-tcp'))]
  */

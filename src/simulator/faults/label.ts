@@ -1,4 +1,5 @@
 import type { PartitionShape } from '../network/partition.ts'
+import type { DiskFaultKind } from '../storage/disk.ts'
 import { isFaultAction } from './call-fault.ts'
 import { type Fault, isPermanent, type Outage } from './fault.ts'
 import { getActionTraits } from './message-actions.ts'
@@ -29,6 +30,11 @@ export function faultLabel(fault: Fault): string {
     default:
       return fault.type
   }
+}
+
+/** Names the count of the operations that a disk fault has affected. */
+export function diskEffectLabel(kind: DiskFaultKind): string {
+  return `${kind} took effect`
 }
 
 export function outageLabel(kind: LocationKind, fault: Outage['fault']): string {

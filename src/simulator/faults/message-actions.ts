@@ -1,5 +1,6 @@
 import { formatTime, type Micros, parseTime } from '../kernel/time.ts'
 import * as is from '../options/checks.ts'
+import { type DiskError, diskErrors } from '../storage/disk.ts'
 import type { MessageAction } from './fault-types.ts'
 
 /** How one type of action on a request or reply is checked, printed and parsed. */
@@ -53,6 +54,15 @@ export const messageActions: {
     describe: ({ status }, target) => `answer ${status} instead of delivering ${target}`,
     createPattern: (target) => `answer (?<status>\\d+) instead of delivering ${target}`,
     parse: ({ status }) => ({ type: 'answer', status: Number(status) }),
+  },
+  'disk-error': {
+    label: 'disk-error',
+    check: is.options({ type, error: is.oneOf(diskErrors) }, ['error']),
+    example: { type: 'disk-error', error: 'ENOSPC' },
+    getDuration: () => 0,
+    describe: ({ error }, target) => `inject ${error} into ${target}`,
+    createPattern: (target) => `inject (?<error>\\S+) into ${target}`,
+    parse: ({ error }) => ({ type: 'disk-error', error: error as DiskError }),
   },
 }
 

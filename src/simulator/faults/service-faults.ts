@@ -19,7 +19,7 @@ const defaultKinds = [
 ] as const
 
 /** Code that survives the default kinds may fail under these. */
-const optionalKinds = ['error-reply', 'demotion', 'half-open'] as const
+const optionalKinds = ['error-reply', 'demotion', 'half-open', 'disk-error'] as const
 
 /** What healthy machines do. These hold for a whole jitter run, and are not placed at calls. */
 const jitterKinds = ['rechunked-tcp', 'early-timers'] as const
@@ -52,8 +52,9 @@ export interface ServiceFaultOptions {
    * - `restart`, `failover`: of PostgreSQL or Redis.
    * - `demotion`: a failover that leaves clients connected to the read-only old primary.
    * - `error-reply`: a gateway answers an HTTP request with 429 or 503, or with 502 after the work.
+   * - `disk-error`: a program's change to a file fails with ENOSPC or EIO, or its write is short.
    * - `rechunked-tcp`, `early-timers`: reads split and join data, and timers are up to 1 ms early.
-   * @defaultValue all except `error-reply`, `demotion` and `half-open`
+   * @defaultValue all except `error-reply`, `demotion`, `half-open` and `disk-error`
    */
   readonly kinds?: readonly ServiceFaultKind[]
   /** Kinds to add, such as `['error-reply', 'demotion']`. */

@@ -167,6 +167,10 @@ function checkCallAction({ from, to, phase, action, after, before }: CallFault):
     'call.before needs a kill or crash of the node that sends the request or reply, and no call.after.',
   )
   is.ensure(action.type !== 'call', 'The action at a call cannot wait for another call.')
+  is.ensure(
+    action.type !== 'disk-error' || (from === to && phase === 'request'),
+    "A disk error needs the request of a program's own call, such as `fs.write` #1 on api.",
+  )
   if (isFaultAction(action)) return
   getActionTraits(action).check(action, 'call.action')
   is.ensure(after === undefined, `'${action.type}' acts on the message at once. Remove call.after.`)

@@ -16,6 +16,8 @@ export const runtimeFaultKinds = [
   'coarse-timers',
   /** Data from one node may arrive before its earlier data on another connection. */
   'reordered-connections',
+  /** Under the disk fault `full`, files can be created, and each takes half of one more write. */
+  'short-writes',
 ] as const
 
 /** A kind of runtime fault. */

@@ -278,6 +278,8 @@ export function assembleRun(
   }
   if (!isReportBundle && needsLocalCalls(scenario, plan, options))
     environment.localCalls = new LocalCalls(components.calls!, recorder)
+  if (!isReportBundle && needsDiskCalls(scenario, plan, options))
+    environment.diskCalls = new LocalCalls(components.calls!, recorder)
   // A driver node runs the body of an inline test, and may control the whole run.
   if (!isReportBundle && instances.some(({ spec }) => spec.definition.isDriver))
     environment.control = createDriverControl(components, plan)
@@ -334,6 +336,16 @@ function needsLocalCalls(scenario: Scenario, plan: Plan, options: SimulationOpti
   if (hasRaces && options.recordCalls) return true
   return plan.faults.some(
     ({ fault }) => fault.type === 'call' && fault.from === fault.to && fault.action.type === 'hold',
+  )
+}
+
+function needsDiskCalls({ faults }: Scenario, plan: Plan, options: SimulationOptions): boolean {
+  const isIncluded = faults.some(
+    (it) => isServiceFaults(it) && it.service.kinds.includes('disk-error'),
+  )
+  if (isIncluded && options.recordCalls) return true
+  return plan.faults.some(
+    ({ fault }) => fault.type === 'call' && fault.action.type === 'disk-error',
   )
 }
 

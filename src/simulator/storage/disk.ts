@@ -30,6 +30,11 @@ export const diskFaultKinds = [
 /** A kind of disk fault. */
 export type DiskFaultKind = (typeof diskFaultKinds)[number]
 
+export const diskErrors = ['short-write', 'ENOSPC', 'EIO'] as const
+
+/** How one call of a program can fail on its disk. */
+export type DiskError = (typeof diskErrors)[number]
+
 /** The services that a disk needs from the simulation. */
 export interface DiskEnvironment {
   random(label: string): Random

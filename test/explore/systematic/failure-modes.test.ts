@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { failureModes } from '../../../src/explore/systematic/failure-modes.ts'
 import { serviceKinds } from '../../../src/simulator/simulation/calls/service-kinds.ts'
-import { cells, getSide, nameMode } from './victim-cells.ts'
+import { cells, getSide, nameMode, trafficModes } from './victim-cells.ts'
 import { checkCell } from './victim-check.ts'
 import { victims } from './victims.ts'
 
@@ -21,15 +20,16 @@ function readRows(heading: string): string[][] {
 
 const listNames = (cell: string) => [...cell.matchAll(/`(.+?)`/g)].map(([, name]) => name!)
 
-const modeNames = failureModes.map(nameMode).sort()
+const modeNames = trafficModes.map(nameMode).sort()
 
 test('every mode has a victim of its own', () => {
   expect(Object.keys(victims).sort()).toEqual(modeNames)
 })
 
 test('every kind has a mode for each phase, and for each side that it can stop', () => {
-  const placed = failureModes.map((mode) => `${mode.kind} ${mode.phase} ${getSide(mode)}`)
+  const placed = trafficModes.map((mode) => `${mode.kind} ${mode.phase} ${getSide(mode)}`)
   const promised = Object.entries(serviceKinds).flatMap(([kind, { scope }]) => {
+    if (scope === 'disk') return []
     const isOfDatabase = ['restart', 'failover', 'demotion'].includes(kind)
     const sides = scope !== 'node' ? [null] : isOfDatabase ? ['callee'] : ['caller', 'callee']
     return sides.flatMap((side) => [`${kind} request ${side}`, `${kind} reply ${side}`])

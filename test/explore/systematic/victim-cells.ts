@@ -7,6 +7,9 @@ import {
   serviceKinds,
 } from '../../../src/simulator/simulation/calls/service-kinds.ts'
 
+/** `test/programs/files/disk-errors.test.ts` covers the modes that hit a program's own calls. */
+export const trafficModes = failureModes.filter(({ kind }) => kind !== 'disk-error')
+
 export type NodeKind = 'handlers' | 'inline nodes' | 'programs'
 
 export type Side = 'caller' | 'callee'
@@ -63,7 +66,7 @@ const isImpossible: Record<NodeKind, (mode: FailureMode) => boolean | undefined>
 
 export const cells: readonly Cell[] = (Object.keys(isImpossible) as NodeKind[]).flatMap(
   (nodeKind) =>
-    failureModes
+    trafficModes
       .filter((mode) => !isImpossible[nodeKind](mode))
       .map((mode) => ({ name: nameMode(mode), mode, nodeKind })),
 )

@@ -8,7 +8,7 @@ import { getDuration } from '../../../simulator/faults/traits.ts'
 import type { Analysis } from '../analysis.ts'
 import { formatCountRemark, formatRoundedTime, joinPhrases } from '../event-text.ts'
 import { isFaultStep, type Step, type StepGraph } from '../timeline/steps.ts'
-import { describeLocalDelay } from './local-fault-text.ts'
+import { describeLocalFault } from './local-fault-text.ts'
 import type { Row } from './row.ts'
 
 /** The distance of a fault that the failure does not need. */
@@ -98,10 +98,12 @@ function createRow(step: Step, { graph, localCalls }: Analysis): Omit<Row, 'dist
 function describeAsEvent(fault: Fault, localCalls: Analysis['localCalls']): string {
   if (fault.type === 'call') {
     const call = localCalls.find((each) => each[fault.phase]?.hitBy === fault)
-    if (call !== undefined) return describeLocalDelay(fault, call)
+    if (call !== undefined) return describeLocalFault(fault, call)
   }
   if (fault.type === 'runtime' && fault.fault === 'coarse-timers')
     return `the timers of ${fault.node} fire up to 1 ms early or late, as in Node.js`
+  if (fault.type === 'runtime' && fault.fault === 'short-writes')
+    return `a full disk of ${fault.node} stores a part of a write, as a real one may`
   const lasts = getDuration(fault)
   const duration = lasts ? ` for ${formatRoundedTime(lasts)}` : ''
   if (fault.type === 'pause') return `${fault.node} is paused${duration}`

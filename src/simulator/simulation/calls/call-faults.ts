@@ -16,6 +16,7 @@ import { isServiceFaults } from '../../faults/service-faults.ts'
 import { assertNever } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import { parseConnection } from '../../node/connection.ts'
+import type { DiskError } from '../../storage/disk.ts'
 import { type Call, isLocal } from '../../trace/calls/call.ts'
 import { isSelected } from '../faults/connection-faults.ts'
 import { type CallPoint, findAffectedNode } from '../faults/fault-log.ts'
@@ -110,6 +111,7 @@ export class CallFaults implements CallListener {
   /** Returns false if the action does not apply to this kind of call. */
   private actOnMessage(action: MessageAction, fault: CallFault, call: Call): boolean {
     if (call.protocol === 'file') return false
+    if (action.type === 'disk-error') return this.failDiskCall(action.error, fault, call)
     if (isLocal(call)) return holdLocalCall(action, fault, call)
     switch (action.type) {
       case 'drop':
@@ -124,6 +126,22 @@ export class CallFaults implements CallListener {
       default:
         return assertNever(action)
     }
+  }
+
+  /** A blocking call fails within this step, so the fault counts as begun at once. */
+  private failDiskCall(error: DiskError, fault: CallFault, call: Call): boolean {
+    if (call.protocol !== 'local') return false
+    call.request.diskError = error
+    call.request.hitBy = fault
+    this.hasInjected = true
+    this.cluster.recordInjection(faultLabel(fault))
+    this.markEffective(fault, fault)
+    return true
+  }
+
+  private markEffective(fault: CallFault, point: CallPoint): void {
+    this.effective.push(fault)
+    this.cluster.faultLog?.add(fault, this.cluster.now, point)
   }
 
   private delayMessage(fault: CallFault, call: Call, by: Micros): void {
@@ -165,8 +183,7 @@ export class CallFaults implements CallListener {
       if (!cluster.connectionFaults.closeAt(connection, part, fault, reply)) return
       cluster.recordInjection(faultLabel(fault))
     }
-    this.effective.push(fault)
-    cluster.faultLog?.add(fault, cluster.now, latestCall)
+    if (action.type !== 'disk-error') this.markEffective(fault, latestCall)
     // The crashes of `serviceFaults()` test files. Leaving the peers waiting is another kind of
     // fault, `half-open`.
     if (injected?.type === 'crash' && cluster.scenario.faults.some(isServiceFaults))
@@ -203,7 +220,7 @@ class Injection implements TimerTarget {
 
 /** A process's own work cannot be lost. Its runtime reads `heldFor`, and waits. */
 function holdLocalCall(action: MessageAction, fault: CallFault, call: Call): boolean {
-  if (action.type !== 'hold') return false
+  if (action.type !== 'hold' || call.isBlocking) return false
   const part = call[fault.phase]!
   part.heldFor = (part.heldFor ?? 0) + action.by
   part.hitBy = fault

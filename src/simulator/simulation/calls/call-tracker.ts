@@ -33,7 +33,7 @@ export interface CallListener {
 type Route = Pick<Call, 'from' | 'to' | 'connection'>
 
 type Description = Pick<Call, 'name' | 'protocol' | 'expectsReply'> &
-  Partial<Pick<Call, 'variant' | 'isHandshake' | 'subject'>>
+  Partial<Pick<Call, 'variant' | 'isHandshake' | 'subject' | 'isBlocking'>>
 
 interface Socket {
   readonly reader: StreamReader
@@ -234,6 +234,7 @@ export class CallTracker {
       nth,
       variant,
       ...(subject && { subject }),
+      ...(description.isBlocking && { isBlocking: true }),
       protocol,
       connection,
       expectsReply,

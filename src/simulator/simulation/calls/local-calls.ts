@@ -5,13 +5,14 @@
 import { getOrCreate } from '../../data/collections.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
+import type { DiskError } from '../../storage/disk.ts'
 import type { Call, CallPart } from '../../trace/calls/call.ts'
 import { maskIds } from '../../trace/calls/names.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { CallTracker } from './call-tracker.ts'
 
 export interface LocalOperation
-  extends Pick<Call, 'name' | 'subject'>,
+  extends Pick<Call, 'name' | 'subject' | 'isBlocking'>,
     Partial<Pick<Call, 'variant' | 'expectsReply' | 'isHandshake'>> {
   /** @defaultValue 'local' */
   readonly protocol?: 'local' | 'timer'
@@ -35,6 +36,16 @@ export class LocalTransfer {
   /** What faults add to its usual time, in µs. */
   get delay(): Micros {
     return this.part.heldFor ?? 0
+  }
+
+  /** Notes that the call has reached a point at which this error can occur. */
+  addPossibleError(error: DiskError): void {
+    this.call.possibleErrors ??= new Set()
+    this.call.possibleErrors.add(error)
+  }
+
+  get diskError(): DiskError | undefined {
+    return this.part.diskError
   }
 
   markDelivered(): void {

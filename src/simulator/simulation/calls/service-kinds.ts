@@ -1,6 +1,7 @@
 // What each kind of fault of `serviceFaults()` does at a call, and the ways in which systematic runs
 // try it. Each kind has a mode for the request and the reply, and for the caller and the callee if it
 // affects a node. `test/explore/systematic/victims.ts` has a bug that only that mode reveals.
+// `disk-error` differs: it hits a program's own calls, and has a mode for each error.
 
 import type { CallAction, CallPhase, Disconnect } from '../../faults/fault.ts'
 import type { CallFaultKind } from '../../faults/service-faults.ts'
@@ -9,6 +10,7 @@ import { parseConnection } from '../../node/connection.ts'
 import type { NodeSpec } from '../../node/definition.ts'
 import { readTcpData } from '../../node/packet.ts'
 import type { DatabaseFaultKind } from '../../node/runtime-fault-kinds.ts'
+import { type DiskError, diskErrors } from '../../storage/disk.ts'
 import type { Call } from '../../trace/calls/call.ts'
 import { headEnd } from '../../trace/wire/http.ts'
 
@@ -30,6 +32,8 @@ export interface FailureMode {
   readonly losesUnsynced?: boolean
   /** For `error-reply` at a request: whether the status is 429, and not 503. */
   readonly throttles?: boolean
+  /** For `disk-error`. */
+  readonly error?: DiskError
 }
 
 export interface RankedMode extends FailureMode {
@@ -55,8 +59,8 @@ interface ActionContext {
 }
 
 interface ServiceKind {
-  /** What it acts on. Only the action on a message cannot begin some time after the call. */
-  readonly scope: 'message' | 'connection' | 'node'
+  /** What it acts on. An action on a message or disk cannot begin some time after the call. */
+  readonly scope: 'message' | 'connection' | 'node' | 'disk'
   /** It also applies at a write to a file. */
   readonly hitsFiles?: true
   /** Returns `null` if it does not apply. */
@@ -249,6 +253,12 @@ export const serviceKinds: Readonly<Record<CallFaultKind, ServiceKind>> = {
       { rank: 6, phase: 'request', duration: veryLong },
       { rank: 6, phase: 'reply', target: 'from', duration: veryLong },
     ],
+  },
+  'disk-error': {
+    scope: 'disk',
+    createAction: ({ call, mode: { error } }) =>
+      error && call.possibleErrors?.has(error) ? { type: 'disk-error', error } : null,
+    modes: diskErrors.map((error) => ({ rank: 1.25, phase: 'request', error })),
   },
 }
 

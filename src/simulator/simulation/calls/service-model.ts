@@ -49,8 +49,8 @@ export class ServiceModel implements CallFaultModel {
     const timeLeft = (healAt ?? Infinity) - call[phase]!.at - after
     if (!kinds.includes(kind) || timeLeft <= 0) return null
     const lasts = Math.min(Math.max(duration, lastFor[0]), lastFor[1], timeLeft)
-    if (isLocal(call)) return this.createLocalAction(call, lasts)
     const { scope, hitsFiles, createAction } = serviceKinds[kind]
+    if (isLocal(call) && scope !== 'disk') return this.createLocalAction(call, lasts)
     if (call.protocol === 'file' && !hitsFiles) return null
     const node = call[target]
     const { definition } = nodes[node]!
@@ -72,10 +72,23 @@ export class ServiceModel implements CallFaultModel {
     })
   }
 
+  /** Whether a call shows that `disk-error` applies, in a run without that kind. */
+  suggestsDiskErrors({ protocol, from }: Call): boolean {
+    return (
+      protocol === 'file' &&
+      this.settings.kinds.includes('disk-error') &&
+      this.targets.includes(from) &&
+      this.scenario.nodes[from]!.definition.isReal === true
+    )
+  }
+
   /** Unless `nodes` is given, the own work of clients and of the test's body is slow too. */
-  private createLocalAction({ from, protocol }: Call, lasts: Micros): CallAction | null {
+  private createLocalAction(
+    { from, protocol, isBlocking }: Call,
+    lasts: Micros,
+  ): CallAction | null {
     const { delaysManyCalls, nodes } = this.settings
-    if (!delaysManyCalls || nodes?.includes(from) === false) return null
+    if (!delaysManyCalls || isBlocking || nodes?.includes(from) === false) return null
     return { type: 'hold', by: protocol === 'timer' ? Math.min(lasts, wakeUpDelayMax) : lasts }
   }
 }

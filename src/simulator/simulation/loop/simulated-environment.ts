@@ -1,4 +1,5 @@
 import { getOrCreate } from '../../data/collections.ts'
+import { diskEffectLabel } from '../../faults/label.ts'
 import { Random } from '../../kernel/random.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Location, Topology } from '../../network/topology.ts'
@@ -81,6 +82,8 @@ export class SimulatedEnvironment implements NodeEnvironment {
   control: DriverControl | null = null
   /** Set only if the run lists or delays the calls of processes to their own machines. */
   localCalls: LocalCalls | null = null
+  /** Set only if the run lists or fails the calls that can meet a disk error. */
+  diskCalls: LocalCalls | null = null
   observer!: NonNullable<NodeEnvironment['observer']>
   /** By node index, the monotonic clock's reading at time 0; computed on first use. */
   private readonly monotonicOrigins: Micros[] = []
@@ -338,6 +341,6 @@ export class SimulatedEnvironment implements NodeEnvironment {
   }
 
   recordDiskFault(kind: DiskFaultKind): void {
-    this.recorder.counters.countFault(`${kind} took effect`)
+    this.recorder.counters.countFault(diskEffectLabel(kind))
   }
 }

@@ -21,6 +21,7 @@ import {
 import { drawLongest, isDenseSeed, longListSamples } from './dense-runs.ts'
 import { listJitterFaults } from './jitter.ts'
 import type { FaultSource, Parameters, Scenario } from './scenario.ts'
+import { listShortWriteFaults } from './short-write-runs.ts'
 import { drawParameters, guidedSeed, selectVariant } from './swarm.ts'
 import { PinnedTimers, type TimerPin } from './timer-pins.ts'
 import { checkScenarioCopy } from './validate-scenario.ts'
@@ -135,7 +136,11 @@ export function createPlanWithout(
   // A variant is the scenario rebuilt with particular values of its parameters.
   const scenario = drawn ? selectVariant(declared, drawn) : declared
   const ids = Object.keys(scenario.nodes)
-  const faults = [...listJitterFaults(scenario, label), ...drawFaults(scenario, label, omitted)]
+  const faults = [
+    ...listJitterFaults(scenario, label),
+    ...listShortWriteFaults(scenario, label),
+    ...drawFaults(scenario, label, omitted),
+  ]
   const conditions = scenario.faults.flatMap((source, index) =>
     isConditional(source) ? index : [],
   )

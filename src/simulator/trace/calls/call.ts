@@ -1,6 +1,7 @@
 import type { Fault } from '../../faults/fault-types.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
+import type { DiskError } from '../../storage/disk.ts'
 
 /**
  * `message` is a message of handlers or async nodes; `tcp` a handshake, or data of another kind;
@@ -69,6 +70,8 @@ export interface CallPart {
   hitBy: Fault | null
   /** For a local call: the time by which faults delay it, in µs. */
   heldFor?: Micros
+  /** For a local call: the error that a fault gives it. */
+  diskError?: DiskError
 }
 
 /** A request with its reply, a one-way message, or a node's own work (for which `to` is `from`). */
@@ -86,6 +89,10 @@ export interface Call {
   readonly variant: string
   /** The path, host name or timer duration of a local call. It is never stored. */
   readonly subject?: string
+  /** Whether it is a local call that returns within its event, so that nothing can overtake it. */
+  readonly isBlocking?: true
+  /** The errors that the disk could have given to a local call, added as the call proceeds. */
+  possibleErrors?: Set<DiskError>
   readonly protocol: CallProtocol
   /** `''` if it uses none. */
   readonly connection: string
