@@ -21,6 +21,7 @@ const variants = [
   'append-unsaved',
   'cas-before-log',
   'commits-alone',
+  'matches-at-reply',
   'right',
   'right-forwarding',
 ]

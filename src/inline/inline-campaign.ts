@@ -137,7 +137,7 @@ export class InlineCampaign {
   *run(jobSettings: JobSettings | null): PausingSequence<SimulatedResult> {
     const { scenario, files, options, campaign } = this
     const { preflightSeed } = this.inline
-    if (preflightSeed !== undefined) this.execute({ plan: planOf(scenario, preflightSeed) })
+    const preflight = preflightSeed ? this.execute({ plan: planOf(scenario, preflightSeed) }) : null
     const selected = files.readSelected(options.replay, scenario)
     this.givenPlan = selected?.failure.plan ?? options.plan ?? this.findGuidedPlan()
     const lost = this.givenPlan && describeLostOperation(this.givenPlan, this.inline.workload)
@@ -148,6 +148,11 @@ export class InlineCampaign {
     const isSingleRun = options.seed !== undefined || this.givenPlan !== undefined
     try {
       if (selected || !isSingleRun) yield* this.checkSavedFailures(selected)
+      if (preflight?.verdict === 'violated' && !isSingleRun)
+        this.failures.requirePass(
+          this.execute({ plan: preflight.plan, record: true }),
+          describeSeed(preflight),
+        )
       if (isSingleRun) campaign.run(this.givenPlan ?? planOf(scenario, options.seed!))
       else yield* this.runStages(jobSettings)
     } catch (error) {

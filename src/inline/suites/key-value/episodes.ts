@@ -206,6 +206,20 @@ const episodes = {
       poll(followers, 'put'),
     ],
   },
+  // The replies to a heartbeat arrive after a write that no follower has received.
+  'outdated-replies': {
+    needs: ['delays'],
+    draw: () => [
+      wait(0.1),
+      { type: 'await-message', from: 'leader', to: 'first' },
+      { type: 'delay', from: followers, to: leader, by: 0.1, lasts: 0.1 },
+      { type: 'await-message', from: 'first', to: 'leader' },
+      { type: 'hold', from: leader, to: followers },
+      put(leader),
+      wait(0.2),
+      poll(followers, 'put'),
+    ],
+  },
   // Connections break, so TCP does not deliver the missed writes afterwards.
   'long-partition': {
     needs: ['partitions'],

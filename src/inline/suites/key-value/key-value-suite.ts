@@ -117,7 +117,7 @@ export function checkKeyValue(
     ...network?.connections,
   }
   const reportPass = (result: SimulatedResult) => {
-    if (result.failed > 0) return result
+    if (result.failingRuns.length > 0) return result
     console.log(describePass(result, suite, allowed))
     if (result.length > 1) reportDiagnostics(shared, listPassWarnings(result, suite))
     return result

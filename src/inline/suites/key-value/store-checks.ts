@@ -108,6 +108,7 @@ export class StoreChecks {
     if (settings.adapter.cas && !(await this.poll(sendCas)))
       throw this.createStartUpError('No cas returns', 'Check the request in cas.')
     await client.waitUntil(() => client.requests.every(hasEnded), settings.timeout)
+    for (const key of client.requestsByKey.keys()) this.requireSafety(key)
   }
 
   /** Once the faults have ended: the store accepts a write, and has kept the earlier ones. */

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { createAdapter } from '../../../../bench/stores/adapter.mjs'
 import { findCurrentNode } from '../../../../src/inline/run/incarnation.ts'
 import { describePass } from '../../../../src/inline/suites/key-value/pass-report.ts'
 import type { FaultLog } from '../../../../src/simulator/simulation/faults/fault-log.ts'
@@ -40,6 +41,20 @@ it('a failure is shrunk, told in sentences, saved, replayed and passed by the fi
   const replay = { ...options, seeds: 1 }
   expect((await fail(forgetful, replay)).message).toContain('still fails')
   await check(createQuorumStore(), { ...replay, diagnostics: { 'stale-failure': 'error' } })
+})
+
+it.each([
+  ['deposed-read', 'isolated-leader'],
+  ['vote-forgotten', 'rival-candidates'],
+  ['matches-at-reply', 'outdated-replies'],
+])("Raft's bug %s fails in the episode %s", { tags: 'slow' }, async (bug, episode) => {
+  const options = {
+    ...only(episode),
+    seeds: 2,
+    tolerates: { crashes: true },
+    fails: /linearizability/,
+  }
+  expect((await check(createAdapter(bug), options)).failed).toBeGreaterThan(0)
 })
 
 it('seeds run each episode before the profiles', async () => {

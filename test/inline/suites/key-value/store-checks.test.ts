@@ -84,6 +84,11 @@ describe('a mistake in the adapter is a usage error', () => {
   })
 })
 
+it('a violation in the run that tries the adapter is a failure', async () => {
+  const error = await fail({ ...createSingleCopyStore(), cas: () => false }, only('paused-leader'))
+  expect([error.name, error.seed]).toEqual(['ConformanceError', 'adapter-check'])
+})
+
 it('a store without fsync survives kills, but no loss of power', { tags: 'slow' }, async () => {
   const options = { ...only('restarts'), seeds: 4 }
   await check(files, { ...options, tolerates: { powerLoss: false } })
