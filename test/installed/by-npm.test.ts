@@ -244,7 +244,7 @@ describe('installed with third-party packages', () => {
       assertionResults.flatMap(({ failureMessages }) => failureMessages),
     )
     expect(messages).toEqual([])
-    expect([numPassedTests, numFailedTests]).toEqual([35, 0])
+    expect([numPassedTests, numFailedTests]).toEqual([44, 0])
   })
 })
 
