@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import {
   at,
+  diskFault,
   diskFaults,
   ms,
   parseFault,
@@ -10,6 +11,7 @@ import {
   serviceFaults,
 } from '../../../src/engine.ts'
 import { simulated } from '../../../src/entries/inline.ts'
+import { RunLog } from '../../explore/probe-scenario.ts'
 import { inlineProgram, runAndGetOutput } from '../inline-programs.ts'
 
 const diskErrors = serviceFaults({ kinds: ['disk-error'] })
@@ -134,4 +136,23 @@ test.for([
   expect(() =>
     scenario({ title: 'Invalid', nodes, faults: [at(0, parseFault(text))], until: 1 }),
   ).toThrow(message)
+})
+
+test('races() delays no synchronous call', async () => {
+  const { callCoverage } = await check(`try { fs.unlinkSync('a') } catch {}`, {
+    faults: [diskErrors, races({ nodes: ['app'] })],
+    diagnostics: 'off',
+  })
+  expect(callCoverage).toMatchObject({ singleFaults: 1, possibleFaults: 1 })
+})
+
+test.for([
+  [`fs.mkdir('b', () => {})`, 17],
+  [`fs.stat('a', () => {})`, 0],
+])('on a full disk, %s gets %i short-write runs', async ([code, count]) => {
+  const log = new RunLog()
+  await check(code, { faults: [at(0, diskFault('app', 'full'))], diagnostics: 'off' }, () =>
+    log.add(),
+  )
+  expect([...log.labels].filter((label) => label.startsWith('short-write'))).toHaveLength(count)
 })
