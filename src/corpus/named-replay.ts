@@ -14,6 +14,8 @@ import { describeHostDifferences } from './host.ts'
 /** A failing run ends with its violation, and with the crash of a node that threw. */
 const failureEventsMax = 2
 
+const passingAdvice =
+  "If you have fixed the bug, diagnostics: { 'passing-replay': 'off' } silences this note."
 const staleAdvice =
   'No run near it fails, but it may no longer detect its bug. Unless you have fixed that, search for the failure again, and save it as a file.'
 
@@ -44,7 +46,12 @@ export function describePassingReplay(named: NamedFailure, run: Run, stale?: str
   const name = formatFailureName(named)
   const sentences = stale
     ? [`the ${name} is stale: ${stale}.`, compareRuns(failure, run), staleAdvice]
-    : [`the ${name} does not recur.`, describeHostDifferences(failure), compareRuns(failure, run)]
+    : [
+        `the ${name} does not recur.`,
+        describeHostDifferences(failure),
+        compareRuns(failure, run),
+        passingAdvice,
+      ]
   return {
     code: stale ? 'stale-replay' : 'passing-replay',
     subject: path === undefined ? `token-${failure.hash.slice(0, 8)}` : basename(path, '.json'),

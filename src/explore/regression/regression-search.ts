@@ -29,7 +29,7 @@ import { compareMilestones, comparePrefixHashes } from './saved-path.ts'
 import { ScheduledRun } from './scheduled-run.ts'
 import { skipLatePins } from './skipped-faults.ts'
 import { StepReplay } from './step-replay.ts'
-import { Variations } from './variations.ts'
+import { type Variation, Variations } from './variations.ts'
 
 export type RegressionResult =
   /** The property fails in `run`, whose plan is an ordinary one. */
@@ -102,6 +102,16 @@ export class RegressionSearch {
     const limits = new ScenarioLimits(scenario)
     const variations = new Variations(scenario, limits, failure)
     const closest = variations.listClosest()
+    const tryVariation = ({ plan, schedule }: Variation) => {
+      const scheduled = new ScheduledRun(scenario, plan, schedule, this.watchdog)
+      const run = scheduled.execute()
+      this.cost += runOverheads.seed + namedEventCost * run.events
+      const fails = findViolation(run, failure) && isWithinLimits(run, failure, limits)
+      return {
+        run,
+        confirmed: fails ? this.confirm(scenario, scheduled.toPlan(run), failure) : null,
+      }
+    }
     const startCost = this.cost
     /** Why no run has reached the saved situation; `null` once one has. */
     let reason = failure.schedule
@@ -109,17 +119,15 @@ export class RegressionSearch {
       : comparePrefixHashes(scenario, failure, this.watchdog)
     do {
       const isClose = closest.length > 0
-      const { plan, schedule } = closest.shift() ?? variations.drawNext()
-      const scheduled = new ScheduledRun(scenario, plan, schedule, this.watchdog)
-      const run = scheduled.execute()
-      this.cost += runOverheads.seed + namedEventCost * run.events
-      if (findViolation(run, failure) && isWithinLimits(run, failure, limits)) {
-        const confirmed = this.confirm(scenario, scheduled.toPlan(run), failure)
-        if (confirmed !== null) return { status: 'recurs', run: confirmed }
-      }
+      const { run, confirmed } = tryVariation(closest.shift() ?? variations.drawNext())
+      if (confirmed !== null) return { status: 'recurs', run: confirmed }
       if (isClose && reason !== null && failure.schedule)
         reason = compareMilestones(failure.schedule.milestones, run)
     } while (this.cost - startCost < this.getShare(reason === null))
+    for (const neighbour of variations.listNeighbours()) {
+      const { confirmed } = tryVariation(neighbour)
+      if (confirmed !== null) return { status: 'recurs', run: confirmed }
+    }
     return reason ? { status: 'stale', reason } : { status: 'handled' }
   }
 

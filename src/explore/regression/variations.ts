@@ -15,6 +15,7 @@ import type { AllowedDeliveries } from '../guided/allowed-deliveries.ts'
 import { AllowedFaults } from '../guided/allowed-faults.ts'
 import type { FailureRecord } from '../replay/failure-record.ts'
 import { isNoFurtherOut, type ScenarioLimits } from '../shrink/scenario-limits.ts'
+import { listNeighbours } from './neighbours.ts'
 import { emptySchedule, type Schedule } from './schedule.ts'
 
 export interface Variation {
@@ -64,6 +65,12 @@ export class Variations {
         this.place(moved, () => 'previous'),
       ]
     return Object.keys(drawTimes).length > 0 ? [saved, moved] : [saved]
+  }
+
+  /** The saved run with its faults aimed again. */
+  listNeighbours(): Variation[] {
+    const { plan, schedule } = this.saved
+    return listNeighbours(this.scenario, this.limits, plan).map((it) => ({ plan: it, schedule }))
   }
 
   drawNext(): Variation {
