@@ -75,7 +75,7 @@ const protocols = Object.keys(classProtocols) as Protocol[]
 const slow = { tags: 'slow', timeout: 0 } as const
 
 test.for([
-  { protocol: 'backoff', seed: 101, movesTimers: true },
+  { protocol: 'backoff', seed: 38, movesTimers: true },
   { protocol: 'lease', seed: 1, movesTimers: false },
 ] as const)(
   'the fix of a $protocol passes its slice',

@@ -15,37 +15,37 @@ interface Proposal {
 /** Single-decree Paxos with an exponential backoff. With the bug, it adopts the oldest proposal. */
 class Paxos {
   decided: string | undefined
-  #promised = 0
-  #accepted: Proposal | null = null
-  readonly #node: SimNode
+  private promised = 0
+  private accepted: Proposal | null = null
+  private readonly node: SimNode
 
   constructor(node: SimNode, hasBug: boolean) {
-    this.#node = node
+    this.node = node
     node.onMessage(({ type, ballot, value }: Proposal & { type: string }) => {
-      if (ballot < this.#promised) return null
-      this.#promised = ballot
-      if (type === 'accept') this.#accepted = { ballot, value }
-      return { accepted: this.#accepted }
+      if (ballot < this.promised) return null
+      this.promised = ballot
+      if (type === 'accept') this.accepted = { ballot, value }
+      return { accepted: this.accepted }
     })
-    this.#propose(hasBug)
+    this.propose(hasBug)
   }
 
-  async #propose(hasBug: boolean) {
-    const { name } = this.#node
+  private async propose(hasBug: boolean) {
+    const { name } = this.node
     for (let round = 1; this.decided === undefined; round++) {
       await sleep(5 + Math.random() * 20 * 2 ** Math.min(round, 4))
       const ballot = 10 * round + ids.indexOf(name)
-      const promises = await this.#callAll({ type: 'prepare', ballot })
+      const promises = await this.callAll({ type: 'prepare', ballot })
       if (promises.length < 2) continue
       const seen = promises.flatMap(({ accepted }) => accepted ?? [])
       const value = seen.sort((a, b) => b.ballot - a.ballot).at(hasBug ? -1 : 0)?.value ?? name
-      if ((await this.#callAll({ type: 'accept', ballot, value })).length >= 2) this.decided = value
+      if ((await this.callAll({ type: 'accept', ballot, value })).length >= 2) this.decided = value
     }
   }
 
-  async #callAll(message: object) {
+  private async callAll(message: object) {
     const calls = ids.map((id) =>
-      this.#node.call<{ accepted: Proposal | null }>(id, message, ms(100)).catch(() => null),
+      this.node.call<{ accepted: Proposal | null }>(id, message, ms(100)).catch(() => null),
     )
     return (await Promise.all(calls)).filter(Boolean)
   }
@@ -55,14 +55,14 @@ const leaseMs = 300
 
 class LeaseServer {
   holder: string | null = null
-  #expiry: NodeJS.Timeout | undefined
+  private expiry: NodeJS.Timeout | undefined
 
   constructor(node: SimNode) {
     node.onMessage(({ sentAt }: { sentAt: number }, from) => {
       if ((this.holder ?? from) !== from) return
       this.holder = from
-      clearTimeout(this.#expiry)
-      this.#expiry = setTimeout(() => Object.assign(this, { holder: null }), leaseMs)
+      clearTimeout(this.expiry)
+      this.expiry = setTimeout(() => Object.assign(this, { holder: null }), leaseMs)
       node.send(from, { type: 'granted', sentAt })
     })
   }
@@ -71,7 +71,7 @@ class LeaseServer {
 /** With the bug, it counts its lease from the grant's arrival. */
 class LeaseClient {
   isHolder = false
-  #expiry: NodeJS.Timeout | undefined
+  private expiry: NodeJS.Timeout | undefined
 
   constructor(node: SimNode, hasBug: boolean) {
     const request = () => {
@@ -83,8 +83,8 @@ class LeaseClient {
       const timeLeft = leaseMs - 30 - (hasBug ? 0 : Date.now() - sentAt)
       if (timeLeft <= 0) return
       this.isHolder = true
-      clearTimeout(this.#expiry)
-      this.#expiry = setTimeout(() => Object.assign(this, { isHolder: false }), timeLeft)
+      clearTimeout(this.expiry)
+      this.expiry = setTimeout(() => Object.assign(this, { isHolder: false }), timeLeft)
     })
   }
 }
