@@ -121,10 +121,11 @@ function describeIgnoredViolations({ ignoredViolations = {}, failures }: Batch):
  */
 function describeUndecidedRuns(batch: Batch, kind: SearchKind): Diagnostic[] {
   const count = batch[searchTraits[kind].counters.undecided]
-  // Limits that suit the seeds may be too low for long runs. The summary of a pass counts those.
-  if (!count || kind === 'long') return []
+  if (!count) return []
   const message = `${count} of ${countRuns(batch, kind)} ${kind} runs reached the limit on events or a checker's budget, or ended before a liveness deadline, and were not fully checked. Raise events, the budget or until; if that does not help, a fault may cause a livelock.`
-  return [{ code: 'not-checked', subject: `${kind}-runs`, message }]
+  // Limits that suit the seeds may be too low for long lists, which deserves only a note.
+  const code = kind === 'long' ? 'not-explored' : 'not-checked'
+  return [{ code, subject: `${kind}-runs`, message }]
 }
 
 /** @param names Properties, callbacks and kinds of fault, as `evaluateBatch` names them. */
@@ -134,6 +135,8 @@ export function describeNotExercised(
 ): Diagnostic[] {
   return names.map((name) => {
     if (Object.hasOwn(callbackUses, name)) return describeIdleCallback(name)
+    if (name === 'serviceFaults()')
+      return createNotExercised(name, 'serviceFaults() or races(), which found no call to fail')
     return createNotExercised(name, Object.hasOwn(properties, name) ? `'${name}'` : name)
   })
 }

@@ -8,6 +8,8 @@ import { createProbe, getKind, runInTasks } from './probe-scenario.ts'
 const seeds = 12
 
 describe.each(searchKinds)('a %s run', (kind) => {
+  const undecidedKey = `${kind === 'long' ? 'not-explored' : 'not-checked'}:${kind}-runs`
+
   function createSubject(...behaviours) {
     const { scenario, flawless } = createProbe({
       isReal: true,
@@ -30,11 +32,11 @@ describe.each(searchKinds)('a %s run', (kind) => {
       expect(batch.failures[0]!.seed).toBe(searchTraits[kind].formatSeed(1))
     })
 
-    it('is counted in a warning if it is undecided', async () => {
+    it('is counted in a diagnostic if it is undecided', async () => {
       const { batch } = await run(createSubject('livelock'))
       const warnings = listCheckDiagnostics(batch)
       expect(batch).toMatchObject({ passed: seeds, failed: 0, undecided: 0 })
-      expect(listKeys(warnings)).toEqual([`not-checked:${kind}-runs`])
+      expect(listKeys(warnings)).toEqual([undecidedKey])
       const count = countRuns(batch, kind)
       expect(warnings[0]!.message).toContain(`${count} of ${count} ${kind} runs`)
     })
@@ -59,7 +61,7 @@ describe.each(searchKinds)('a %s run', (kind) => {
 
   it('that shows an expected violation can still be undecided', () => {
     const { batch } = runInTest(createSubject('flaw', 'livelock'))
-    expect(listKeys(listCheckDiagnostics(batch))).toEqual([`not-checked:${kind}-runs`])
+    expect(listKeys(listCheckDiagnostics(batch))).toEqual([undecidedKey])
   })
 })
 

@@ -3,8 +3,5 @@ import { pluralize } from '../../simulator/kernel/number-format.ts'
 
 /** Counts the long runs of a test that has passed. */
 export function formatLongRuns({ longRuns = 0, undecidedLong = 0 }: Tally): string {
-  const passed = `${pluralize(longRuns - undecidedLong, 'run')} with long lists of operations passed.`
-  return undecidedLong === 0
-    ? passed
-    : `${passed} Another ${undecidedLong} reached a limit. To check those to their end, raise until, events or the checker's budget.`
+  return `${pluralize(longRuns - undecidedLong, 'run')} with long lists of operations passed.`
 }

@@ -225,7 +225,7 @@ export class ParallelCampaign {
       'short-write': isFirst,
       guided: firstGuidedRun !== null,
       rough: firstGuidedRun !== null,
-      long: false,
+      long: isFirst,
     }
     const turns = endsAtFailure ? 'all' : 'real-code'
     return scheduleCampaign(this.loaded.scenario, {

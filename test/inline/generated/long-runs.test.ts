@@ -110,6 +110,16 @@ test('a pass counts its long runs, which need an arbitrary', async () => {
   expect((await run({ operations: () => ['put'], seeds: 4 }, body)).longRuns).toBe(0)
 })
 
+test('shards share the long runs, and a single seed has none', async () => {
+  const lists = new Set<string>()
+  const operations = fc.array(fc.uuid(), { minLength: 1 })
+  const body = (sim: Sim) => lists.add(`${sim.operations}`)
+  for (const shard of ['1/2', '2/2'] as const)
+    expect((await run({ operations, seeds: 4, shard }, body)).longRuns).toBe(2)
+  expect(lists.size).toBe(8)
+  expect((await run({ operations, seed: 1 }, body)).longRuns).toBe(0)
+})
+
 describe('a long run that reaches until', () => {
   const options = { operations: list, seeds: 3, until: seconds(1), diagnostics: 'error' } as const
   const waitIfLong = (wait: (sim: Sim) => Promise<unknown>) =>
@@ -118,15 +128,24 @@ describe('a long run that reaches until', () => {
       expect(sim.operations).not.toContain('peek')
     })
 
-  test('is counted, and neither fails nor warns', async () => {
+  test('does not count as passed, and neither fails nor warns', async () => {
     const log = vi.spyOn(console, 'log').mockImplementation(() => {})
     onTestFinished(() => log.mockRestore())
     await waitIfLong((sim) => sim.sleep(seconds(2)))
-    expect(log).toHaveBeenCalledWith(expect.stringMatching(/Another \d reached a limit/))
+    expect(log).toHaveBeenCalledWith(expect.stringMatching(/^[0-2] runs? with long lists/))
   })
 
-  test('fails if it hangs', async () => {
-    await expect(waitIfLong(() => new Promise(() => {}))).rejects.toThrow(/Seed long \d fails/)
+  test.for<[string, (sim: Sim) => Promise<unknown>]>([
+    ['hangs', () => new Promise(() => {})],
+    ['hangs beside a periodic timer', () => new Promise(() => setInterval(() => {}, 100))],
+    [
+      'polls for ever',
+      async (sim) => {
+        for (;;) await sim.sleep(ms(100))
+      },
+    ],
+  ])('fails if it %s', { tags: 'slow' }, async ([, wait]) => {
+    await expect(waitIfLong(wait)).rejects.toThrow(/Seed long \d fails/)
   })
 })
 
