@@ -1,8 +1,8 @@
-// `node services.js <corpus> save|check`: an inline test of the service that `SERVICE` names, with
-// its bug if `BUG` is set, and with the unrelated edit that `EDIT` names. Prints the result.
+// `node services.js <corpus> save` or `<token or file> check`: an inline test of the service that
+// `SERVICE` names, with its bug if `BUG` is set, and with the unrelated edit that `EDIT` names.
+// Prints the report or the result.
 
 import assert from 'node:assert/strict'
-import { readdirSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { json } from 'node:stream/consumers'
 import { chaos, ms, seconds } from 'lightcone'
@@ -153,19 +153,20 @@ const services = {
   },
 }
 
-const [corpus, action] = process.argv.slice(2)
-const options = { title: SERVICE, corpus, faults: [chaos()], healAt: seconds(3) }
-if (action === 'check') {
-  const file = readdirSync(corpus, { recursive: true }).find((name) => name.endsWith('.json'))
+const [target, action] = process.argv.slice(2)
+const options = {
+  title: SERVICE,
+  faults: [chaos()],
+  healAt: seconds(3),
   // The budget ends the shrinking of a failure that recurs.
-  Object.assign(options, { replay: `${corpus}/${file}`, budget: 1 })
+  ...(action === 'save' ? { corpus: target } : { replay: target, corpus: false, budget: 1 }),
 }
 let result = 'holds'
 console.warn = (warning) => {
-  if (warning.includes('stale')) result = 'stale'
+  if (warning.includes('[stale-')) result = 'stale'
 }
 await simulated(options, services[SERVICE]).catch((error) => {
   if (error.code !== 'ERR_ASSERTION') throw error
-  result = 'fails'
+  result = action === 'save' ? error.message : 'fails'
 })
 console.log(result)
