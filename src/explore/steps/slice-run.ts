@@ -24,7 +24,7 @@ interface SliceRunOptions {
   readonly completesAllWork?: boolean
   /** Is given the effects of each step. */
   readonly onStep?: (step: Step, effects: StepEffects) => void
-  /** Whether those include the variables and the source lines of async code, which is slow. */
+  /** Whether those include the variables of async code, which is slow. */
   readonly isDescribed?: boolean
   readonly vitals?: Int32Array | undefined
 }
@@ -124,11 +124,11 @@ export class SliceRun {
     return {
       handle: (instance, event, proceed) => {
         sends = []
-        const effects = this.changes.record(instance, () =>
+        const changes = this.changes.record(instance, () =>
           tracker.handle(instance, event, proceed),
         )
         const step = this.requested.get(tracker.taken.at(-1)!.input)
-        if (step !== undefined) onStep(step, { ...effects, sends: [...sends] })
+        if (step !== undefined) onStep(step, { changes, sends: [...sends] })
       },
       send(sender, to, name, message, call) {
         sends.push(`${to} ${name}`)

@@ -31,7 +31,7 @@ import type { RecordedSteps } from './record-steps.ts'
 import { listLikelyRemovals, removeChunks, removeWithMessages } from './reduce-steps.ts'
 import { SliceRun } from './slice-run.ts'
 import { dependsOnEnd, needsCause, type Step, toStepKey } from './step.ts'
-import { hasSameEffects, listDifferingFields, type StepEffects } from './step-effects.ts'
+import { hasChange, hasSameEffects, listDifferingFields, type StepEffects } from './step-effects.ts'
 
 export interface SliceOptions {
   /** The most work, in events. If it runs out, the slice is sufficient but not minimal. */
@@ -238,12 +238,18 @@ class SliceChecker {
   }
 
   /**
-   * The same test with the variables and source lines of async code. Returns `null` if the slice
+   * The same test with the variables of async code. Returns `null` if the slice
    * passes, and otherwise the omitted steps that may explain the differences.
    */
   listMissingSteps(slice: readonly Step[]): Step[] | null {
+    const described = [...this.recordEffects(slice, true)]
+    const visible = this.getWholeEffects(false)
+    const changesVariables = described.some(([step, { changes }]) =>
+      changes.some((change) => !hasChange(visible.get(step)!, change)),
+    )
+    if (!changesVariables) return null
     const whole = this.getWholeEffects(true)
-    const differing = [...this.recordEffects(slice, true)].filter(
+    const differing = described.filter(
       ([step, effects]) => !hasSameEffects(effects, whole.get(step)!),
     )
     if (differing.length === 0) return null

@@ -10,8 +10,6 @@ import { listStateChanges } from '../../simulator/trace/state-changes.ts'
 
 export interface StepEffects {
   readonly changes: readonly Change[]
-  /** For async code: where the code that ran was registered. */
-  readonly source?: string | undefined
   /** The recipient and the type of each message that it sent. */
   readonly sends: readonly string[]
 }
@@ -22,7 +20,6 @@ export interface StepEffects {
  */
 export function hasSameEffects(a: StepEffects, b: StepEffects): boolean {
   return (
-    a.source === b.source &&
     equal(a.sends, b.sends) &&
     a.changes.length === b.changes.length &&
     a.changes.every((change) => hasChange(b, change))
@@ -36,7 +33,7 @@ export function listDifferingFields(a: StepEffects, b: StepEffects): unknown[] {
     .map(({ path }) => path[0])
 }
 
-function hasChange({ changes }: StepEffects, change: Change): boolean {
+export function hasChange({ changes }: StepEffects, change: Change): boolean {
   return changes.some(
     (other) =>
       change.kind === other.kind &&
@@ -59,7 +56,7 @@ export class ChangeRecorder {
       this.describers.set(instance, instance.spec.definition.createDescriber?.(instance))
   }
 
-  record(instance: NodeInstance, takeStep: () => void): Omit<StepEffects, 'sends'> {
+  record(instance: NodeInstance, takeStep: () => void): Change[] {
     const { incarnation } = instance
     const latest = this.snapshots.get(instance)
     const before = latest?.incarnation === incarnation ? latest.state : this.copyState(instance)
@@ -68,12 +65,8 @@ export class ChangeRecorder {
     takeStep()
     const state = this.copyState(instance, before)
     this.snapshots.set(instance, { incarnation, state })
-    const description = describer?.describeLatest?.()
-    const changes = description?.changes ?? listValueChanges?.() ?? []
-    return {
-      changes: [...listStateChanges(before, state), ...changes],
-      source: description?.source,
-    }
+    const changes = describer?.listLatestChanges?.() ?? listValueChanges?.() ?? []
+    return [...listStateChanges(before, state), ...changes]
   }
 
   private copyState({ state }: NodeInstance, previous?: object): object {

@@ -248,8 +248,8 @@ export class NodeDescriber implements EventDescriber {
     return { ...description, isRoutine, ...(kind !== 'boot' && this.describeCode(draft)) }
   }
 
-  describeLatest(): EventDescription {
-    return this.drafts.at(-1) ?? {}
+  listLatestChanges(): readonly Change[] {
+    return this.drafts.at(-1)?.changes ?? []
   }
 
   listPending(): Wait[] {

@@ -404,7 +404,8 @@ export class TestRun {
 
   private always(test: Incarnation, check: () => unknown): void {
     is.callback()(check, 'the argument of sim.always')
-    const origin = this.state.locatesInvariants ? captureStack() : null
+    // Every trial of shrinking needs this stack, and only its first frames.
+    const origin = this.state.locatesInvariants ? captureStack(true) : null
     const evaluate = guardCondition(this.state, check, 'sim.always', this.state.addInvariant())
     const throwIfViolated = createResultCheck(origin)
     const checkInvariant = () => {

@@ -18,8 +18,8 @@ export interface EventDescriber {
     readonly peer: string | null
     readonly detail: unknown
   }): EventDescription
-  /** @internal Replaces `describe` in a run that is not recorded. Call it right after an event. */
-  describeLatest?(): Pick<EventDescription, 'changes' | 'source'>
+  /** @internal For a run that is not recorded: the `changes` of the event that has just ended. */
+  listLatestChanges?(): readonly Change[]
   /** Describes the delivery of one of this node's messages to a node that has no describer. */
   describeDeliveryAt?(recipient: string, message: unknown): EventDescription | undefined
   /** Lists what the node is waiting for, such as `await fetch(…) at client.js:12`. */
