@@ -23,7 +23,7 @@ function runStrategy(kind, onTick, options = {}) {
   const search = new GuidedSearch(
     scenario({ title: 'Pings', nodes, faults, until: seconds(1), ...options }),
   )
-  search.turns = [kind]
+  search.rotation = { turns: [kind] }
   return search.run(1)
 }
 
