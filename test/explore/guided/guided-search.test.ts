@@ -147,7 +147,9 @@ it('reports a violation that does not recur on replay', () => {
 
 it("leaves out a strategy's faults in a variant that does not allow them", () => {
   const search = new GuidedSearch(scenario({ ...tickerParts, faults: [rareCrashes] }))
-  search.turns = [(drawer) => ({ nemeses: [{ ...drawer.drawOutages(true), kinds: ['split'] }] })]
+  search.rotation = {
+    turns: [(drawer) => ({ nemeses: [{ ...drawer.drawOutages(true), kinds: ['split'] }] })],
+  }
   expect(search.run(1).failingRun).toBeNull()
   expect(new GuidedSearch(capacitySwarm).run(81_002).failingRun).toBeNull()
 })
