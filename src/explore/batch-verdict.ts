@@ -60,7 +60,11 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
   const notEvaluated = [...holds, ...violates].filter(
     (name) => name !== noCrash.name && !batch.properties[name]?.exercised,
   )
-  const notInjected = Object.keys(batch.faults).filter((kind) => !batch.faults[kind])
+  // A generator's restart only ends another fault, and a program survives a full disk without one.
+  const expectsRestart = scenario.faults.some((it) => 'fault' in it && it.fault.type === 'restart')
+  const notInjected = Object.keys(batch.faults).filter(
+    (kind) => !batch.faults[kind] && (kind !== 'restart' || expectsRestart),
+  )
   const asDeclared =
     violated.length +
       notShown.length +

@@ -77,6 +77,7 @@ describe.each([
     'a full disk',
     {
       faults: [diskFaults({ kinds: ['full'], every: ms(5), lastFor: [ms(1), ms(5)] })],
+      diagnostics: { 'not-exercised:fault restart': 'error' },
       healAt: ms(100),
       seeds: 10,
     },
@@ -92,9 +93,11 @@ describe.each([
 
 test('each possible error is tried once at each call, also at repeated ones', async () => {
   const code = `for (let i = 0; i < 7; i++) try { fs.appendFileSync('a', 'xy', { flush: true }) } catch {}`
-  const { callCoverage, diagnostics = [] } = await check(code, { faults: [diskErrors] })
+  const { callCoverage } = await check(code, {
+    faults: [diskErrors],
+    diagnostics: { 'not-explored': 'error' },
+  })
   expect(callCoverage).toMatchObject({ singleFaults: 21, possibleFaults: 21 })
-  expect(diagnostics).toEqual([])
 })
 
 test('a second error hits the fallback of a synchronous call', () => {
