@@ -59,11 +59,11 @@ export function formatLocation(path: string, line: number): string {
   return `${path.replace(/^.*\/node_modules\/|^.*\//, '')}:${line}`
 }
 
-/** Returns the frames that are neither lightcone's nor Node's, innermost first. */
+/** Returns the JavaScript frames that are neither lightcone's nor Node's, innermost first. */
 export function findUserFrames(stack: string | undefined): StackFrame[] {
   return parseFrames(stack).filter(
     ({ path }) =>
-      !path.startsWith('node:') && !libraryFolders.some((folder) => path.startsWith(folder)),
+      !/^(?:node|wasm):/.test(path) && !libraryFolders.some((folder) => path.startsWith(folder)),
   )
 }
 

@@ -51,3 +51,7 @@ it("frames in every folder of lightcone are not the user's", () => {
   const path = fileURLToPath(new URL('../../../src/inline/simulated.ts', import.meta.url))
   expect(findUserFrames(`Error\n    at simulated (${path}:3:4)`)).toEqual([])
 })
+
+it('a frame in WebAssembly, such as the parser of fetch, has no source line to show', () => {
+  expect(findUserFrames('Error\n    at parse (wasm://wasm/0002f80e:1:900)')).toEqual([])
+})
