@@ -32,7 +32,7 @@ import {
   type SimulationOptions,
 } from '../simulator/simulation/simulation.ts'
 import type { AssertionCoverage } from './checks/assertion-coverage.ts'
-import { requireSameRun } from './checks/determinism-check.ts'
+import { isSameRun, requireSameRun } from './checks/determinism-check.ts'
 import { TestDiagnostics } from './checks/test-diagnostics.ts'
 import { recordTimerOrigins } from './checks/timer-origins.ts'
 import { listProblemsOfPass } from './checks/vacuous-pass.ts'
@@ -47,7 +47,7 @@ import type { JobSettings } from './jobs/job-settings.ts'
 import { findMaskedFailure } from './known/masked-failures.ts'
 import { FailureHandler } from './report/failure-handler.ts'
 import { printOutput } from './report/failure-report.ts'
-import { formatLongRuns } from './report/long-run-summary.ts'
+import { formatLongRuns, skippedCleanupNote } from './report/long-run-summary.ts'
 import { TestProgress } from './report/test-progress.ts'
 import { needsMoreTime } from './report/time-limit.ts'
 import type { OutputLine } from './run/run-state.ts'
@@ -95,6 +95,8 @@ export class InlineCampaign {
   private jobs: JobPool | undefined
   private runCount = 0
   private hasAimableRun = false
+  /** Whether a long run was cut short, and has left state that would change all further runs. */
+  private hasSkippedCleanup = false
   /** With its trace, for the determinism checks. */
   private firstRun: Run | undefined
   private firstOutput: OutputLine[] | null = null
@@ -180,14 +182,18 @@ export class InlineCampaign {
     const jobs = jobSettings ? new JobPool(jobSettings, this.earlyRuns, forecast) : undefined
     this.jobs = jobs
     try {
-      for (const work of listWork(schedule, this.listSeedsAndRecheck(), () => campaign.tally))
+      for (const work of listWork(schedule, this.listSeedsAndRecheck(), () => campaign.tally)) {
         for (const _ of this.runWork(work, forecast)) {
+          if (this.hasSkippedCleanup) break
           this.progress.show(jobs?.processCount)
           // A guided run has no plan in advance, so only this process executes it.
           if (jobs) yield* work.kind === 'guided' ? jobs.supplyJobs() : jobs.prepareNextRun()
           yield
         }
-      if (jobs) yield* jobs.recheckFirstRun()
+        if (this.hasSkippedCleanup) break
+      }
+      if (this.hasSkippedCleanup) this.diagnostics.found.add(skippedCleanupNote)
+      else if (jobs) yield* jobs.recheckFirstRun()
     } finally {
       jobs?.stop()
     }
@@ -270,7 +276,10 @@ export class InlineCampaign {
     const isSingleFault = kind === 'systematic' && executed.plan.faults.length === 1
     const run = isSingleFault ? executed : this.unmask(executed)
     if (run.verdict === 'undecided') return run
-    if (kind === 'long' && needsMoreTime(this.inline, run)) return { ...run, verdict: 'undecided' }
+    if (kind === 'long' && needsMoreTime(this.inline, run)) {
+      this.hasSkippedCleanup = !isSameRun(this.firstRun!, this.repeatFirstRun())
+      return { ...run, verdict: 'undecided' }
+    }
     const precedesSeeds = kindsBeforeSeeds.includes(kind)
     this.check(run, precedesSeeds ? describeSystematicFailure(run.plan) : describeSeed(run))
     if (kind === 'systematic') this.failures.addTrial(run)
@@ -311,8 +320,11 @@ export class InlineCampaign {
   }
 
   private requireSameFirstRun(): void {
-    const first = this.firstRun!
-    requireSameRun(first, this.execute({ plan: first.plan, record: true }))
+    requireSameRun(this.firstRun!, this.repeatFirstRun())
+  }
+
+  private repeatFirstRun(): Run {
+    return this.execute({ plan: this.firstRun!.plan, record: true })
   }
 
   private requireExpectedFailure(): void {

@@ -44,7 +44,7 @@ export function requireSameRunInJob(run: Run, other: RunIdentity): void {
   throw createError(run, [...describeVerdicts(run, other), otherProcessAdvice])
 }
 
-function isSameRun(first: RunIdentity, second: RunIdentity): boolean {
+export function isSameRun(first: RunIdentity, second: RunIdentity): boolean {
   const describeOutcome = ({ violations }: RunIdentity) =>
     violations.map(({ property }) => property)
   return first.hash === second.hash && equal(describeOutcome(first), describeOutcome(second))
