@@ -10,5 +10,7 @@ export interface RunWithSchedule {
 
 /** Supplies the recorded runs of one scenario and property, as `RunCache` does. */
 export interface RunSource {
+  /** Whether it is worth asking for a run that need not be recorded. */
+  readonly recordsTrials: boolean
   get(plan: Plan, vitals?: Int32Array, eventLimit?: number): RunWithSchedule
 }

@@ -1,6 +1,6 @@
 // A run of a program may take seconds, and recording it adds little. Shrinking, analysis and saving
 // therefore share their runs, each of which records all that any of them needs. A run of handlers
-// or async code costs less than its recording, so its trials are not recorded.
+// or async code costs less than its recording, so only its first few trials are recorded.
 
 import { equal } from '../../simulator/data/equal.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
@@ -10,10 +10,13 @@ import type { Run } from '../../simulator/simulation/simulation.ts'
 import { listPrograms } from '../guided/allowed-faults.ts'
 import { recordSchedule } from '../regression/record-schedule.ts'
 import type { RunSource, RunWithSchedule } from '../regression/run-source.ts'
+import { hasProcesses } from '../systematic/base-plan.ts'
 import { restrictToProperty } from './trial-runner.ts'
 
 /** So many failing runs are retained, and as many that pass. */
 const runsMax = 3
+/** A failure with one fault needs fewer runs than this, and most of them several times. */
+const recordingsMax = 10
 
 /** Returns a cache if the scenario has real code. */
 export function createRunCache(scenario: Scenario, property: string): RunCache | undefined {
@@ -26,10 +29,15 @@ export class RunCache implements RunSource {
   /** Both lists begin with the most recently used. */
   private failing: RunWithSchedule[] = []
   private faultless: RunWithSchedule[] = []
+  private recordingCount = 0
 
   constructor(scenario: Scenario, property: string) {
     this.scenario = scenario
     this.property = property
+  }
+
+  get recordsTrials(): boolean {
+    return this.recordingCount < recordingsMax || hasProcesses(this.scenario)
   }
 
   /**
@@ -40,9 +48,12 @@ export class RunCache implements RunSource {
   get(plan: Plan, vitals?: Int32Array, eventLimit = Infinity): RunWithSchedule {
     const variant = restrictToProperty(selectVariant(this.scenario, plan), this.property)
     const scenario = { ...variant, events: Math.min(variant.events, eventLimit) }
+    const cached = [...this.failing, ...this.faultless].find(({ run }) =>
+      isRunOf(scenario, plan, run),
+    )
+    if (cached === undefined) this.recordingCount++
     const found =
-      [...this.failing, ...this.faultless].find(({ run }) => isRunOf(scenario, plan, run)) ??
-      recordSchedule(scenario, { plan, record: true, ...(vitals && { vitals }) })
+      cached ?? recordSchedule(scenario, { plan, record: true, ...(vitals && { vitals }) })
     if (found.run.events < scenario.events) this.retain(found)
     return { ...found, run: { ...found.run, plan } }
   }

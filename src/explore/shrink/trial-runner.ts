@@ -11,7 +11,6 @@ import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../../simulator/simulation/simulation.ts'
 import type { RunSource } from '../regression/run-source.ts'
 import { runOverheads } from '../run-costs.ts'
-import { hasProcesses } from '../systematic/base-plan.ts'
 
 /** Runs candidate plans (faults, operations and delays), and reports whether a failure recurs. */
 export class TrialRunner {
@@ -98,7 +97,7 @@ export class TrialRunner {
     this.cost += runOverheads.trial
     return attemptTrial(() => {
       const bounded = { ...this.scenario, events: Math.min(this.scenario.events, this.eventLimit) }
-      const isWorthRecording = options.record || hasProcesses(this.scenario)
+      const isWorthRecording = options.record || this.cache?.recordsTrials
       // With another policy for timers, the plan does not determine the run.
       const cache = isWorthRecording && options.timers === undefined ? this.cache : undefined
       const run =

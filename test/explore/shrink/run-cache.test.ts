@@ -35,8 +35,10 @@ it('shrinking has the same result with a cache', () => {
   expect(shrink(lock, plan, name, { cache: new RunCache(lock, name) })).toMatchObject(expected)
 })
 
-it('the trials of nodes without processes are not recorded', () => {
+it('only the first trials of nodes without processes are recorded', () => {
   const trials = new TrialRunner(lock, name).useCache(new RunCache(lock, name))
+  expect(trials.run(plan).trace).toBeDefined()
+  for (let until = 1; until <= 10; until++) trials.run({ ...plan, until })
   expect(trials.run(plan).trace).toBeUndefined()
   expect(trials.record(plan).trace).toBe(trials.record(plan).trace)
 })
