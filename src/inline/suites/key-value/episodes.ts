@@ -220,6 +220,32 @@ const episodes = {
       poll(followers, 'put'),
     ],
   },
+  // The next leader does not know that the last write is committed, and its follower lacks it.
+  'new-leader': {
+    needs: ['partitions'],
+    draw: () => [
+      cut(leader, second),
+      write('leader'),
+      cut(leader, first),
+      slow,
+      poll(first, 'get'),
+    ],
+  },
+  // The old leader returns with many uncommitted writes, to one half of the followers at a time.
+  'divergent-logs': {
+    needs: ['partitions'],
+    draw: () => [
+      cut(leader, followers),
+      ...Array.from({ length: 6 }, () => put(leader)),
+      poll(followers, 'put'),
+      heal,
+      cut(second, [...leader, ...first]),
+      poll([...leader, ...first], 'get'),
+      heal,
+      cut(first, [...leader, ...second]),
+      poll([...leader, ...second], 'get'),
+    ],
+  },
   // Connections break, so TCP does not deliver the missed writes afterwards.
   'long-partition': {
     needs: ['partitions'],
