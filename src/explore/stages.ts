@@ -3,7 +3,7 @@
 // Systematic, dense and race runs come first, then the seeds, and then the runs of all the other
 // searches, whose budgets follow from the runs before them. For async code under `chaos()`, seeds
 // and guided runs find most bugs sooner, so a campaign that ends at its first failure has the
-// systematic runs last.
+// systematic runs after those.
 //
 // A campaign that ends at its first failure also gives guided and rough runs turns between the blocks
 // of seeds. A turn spends a part of their final budget, in the same batches, so turns change the order
@@ -109,8 +109,11 @@ export function* listWork<Seeds>(
     if (hasEnoughFailures(schedule, tally)) return
     knownFailures = tally.failed
   }
-  for (const kind of searches) if (kind !== 'systematic') yield* listBatches(kind, countFinalRuns)
+  for (const kind of searches)
+    if (kind !== 'systematic' && kind !== 'long') yield* listBatches(kind, countFinalRuns)
   if (isSystematicLast && getTally().failed === 0) yield* systematic
+  // One that reaches a limit may leave state behind, after which no run can be trusted.
+  if (searches.includes('long')) yield* listBatches('long', countFinalRuns)
 
   function* listBatches(kind: BatchedSearch, countNext: BatchSizer): Generator<SearchWork> {
     for (let tally = getTally(); tally.failed === 0; ) {

@@ -275,11 +275,11 @@ export class InlineCampaign {
     // Without its only fault, a systematic run is the first one again.
     const isSingleFault = kind === 'systematic' && executed.plan.faults.length === 1
     const run = isSingleFault ? executed : this.unmask(executed)
-    if (run.verdict === 'undecided') return run
-    if (kind === 'long' && needsMoreTime(this.inline, run)) {
+    if (kind === 'long' && (run.verdict === 'undecided' || needsMoreTime(this.inline, run))) {
       this.hasSkippedCleanup = !isSameRun(this.firstRun!, this.repeatFirstRun())
       return { ...run, verdict: 'undecided' }
     }
+    if (run.verdict === 'undecided') return run
     const precedesSeeds = kindsBeforeSeeds.includes(kind)
     this.check(run, precedesSeeds ? describeSystematicFailure(run.plan) : describeSeed(run))
     if (kind === 'systematic') this.failures.addTrial(run)

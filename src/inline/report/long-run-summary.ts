@@ -6,7 +6,7 @@ export const skippedCleanupNote: Diagnostic = {
   code: 'not-explored',
   subject: 'skipped-cleanup',
   message:
-    'the remaining runs were skipped, because a long run reached the option until before its body had cleaned up, and left state outside the body. Raise until.',
+    'the remaining long runs were skipped, because one reached a limit before its body had cleaned up, and left state outside the body. Raise until or events.',
 }
 
 /** Counts the long runs of a test that has passed. */

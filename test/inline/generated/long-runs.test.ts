@@ -135,19 +135,25 @@ describe('a long run that reaches until', () => {
     expect(log).toHaveBeenCalledWith(expect.stringMatching(/^[0-2] runs? with long lists/))
   })
 
-  test('ends the test with a note if it has skipped the cleanup of its body', async () => {
-    let openCount = 0
-    const body = async (sim: Sim) => {
-      await sim.sleep(ms(1))
-      expect(++openCount).toBe(1)
-      if (sim.operations.length === 10) await sim.sleep(seconds(2))
-      openCount--
-    }
-    expect((await run(options, body)).longRuns).toBeLessThan(options.seeds)
-    openCount = 0
-    const diagnostics = { 'not-explored:skipped-cleanup': 'error' } as const
-    await expect(run({ ...options, diagnostics }, body)).rejects.toThrow(/skipped-cleanup/)
-  })
+  test.for([{}, { until: seconds(60), events: 100 }])(
+    'ends the test with a note if it has skipped its cleanup, with %j',
+    async (limits) => {
+      let openCount = 0
+      const body = async (sim: Sim) => {
+        await sim.sleep(ms(1))
+        expect(++openCount).toBe(1)
+        if (sim.operations.length === 10)
+          for (let turn = 0; turn < 200; turn++) await sim.sleep(ms(10))
+        openCount--
+      }
+      expect((await run({ ...options, ...limits }, body)).longRuns).toBeLessThan(options.seeds)
+      openCount = 0
+      const diagnostics = { 'not-explored:skipped-cleanup': 'error' } as const
+      await expect(run({ ...options, ...limits, diagnostics }, body)).rejects.toThrow(
+        /skipped-cleanup/,
+      )
+    },
+  )
 
   test.for<[string, (sim: Sim) => Promise<unknown>]>([
     ['hangs', () => new Promise(() => {})],
