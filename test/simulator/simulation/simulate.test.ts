@@ -46,7 +46,11 @@ it('ordinary messages behave the same on the fast and slow paths', { tags: 'slow
     fc.property(randomScenarioSpec, seed, (drawn, seed) => {
       const world = buildRandomScenario(drawn)
       // `recordSent` disables the fast send path, and immutable states the fast delivery path.
-      const { sent: _, ...long } = simulate(world, { seed, recordSent: true, states: 'immutable' })
+      const {
+        sent: _sent,
+        healedAt: _healedAt,
+        ...long
+      } = simulate(world, { seed, recordSent: true, states: 'immutable' })
       expect(withoutTrace(simulate(world, { seed }))).toEqual(withoutTrace(long))
     }),
     { numRuns: cases(200) },
