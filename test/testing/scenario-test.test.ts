@@ -370,7 +370,10 @@ describe('the front ends', { tags: 'slow' }, () => {
       const { plan, property } = parseToken(getToken(out)!)
       expect(graded.run).toMatchObject({ plan, property })
       // The test body is one more node, so the plans of `simulated` differ.
-      expect(inline).toContain(/✗ .*/.exec(out)![0].replace(/^.*: /, ''))
+      // Its guided runs fit the body's length, and may hit another of the three equal nodes.
+      const maskNode = (text: string) =>
+        name === 'guided' ? text.replace(/ at [abc] /g, ' at * ') : text
+      expect(maskNode(inline!)).toContain(maskNode(/✗ .*/.exec(out)![0].replace(/^.*: /, '')))
       for (const text of printed) {
         expect(getExplanation(text)).toEqual(getExplanation(out))
         expect(getToken(text)).toBe(getToken(out))

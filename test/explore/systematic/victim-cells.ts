@@ -7,7 +7,7 @@ import {
   serviceKinds,
 } from '../../../src/simulator/simulation/calls/service-kinds.ts'
 
-/** `test/programs/files/disk-errors.test.ts` covers the modes that hit a program's own calls. */
+/** `test/programs/files/file-call.test.ts` covers the modes that hit a program's own calls. */
 export const trafficModes = failureModes.filter(({ kind }) => kind !== 'disk-error')
 
 export type NodeKind = 'handlers' | 'inline nodes' | 'programs'

@@ -103,7 +103,7 @@ it("keeps a program's output whole, without its colour codes", { tags: 'slow' },
   const simulation = new Simulation(scenario({ title: 'Logs', nodes: { api }, until: ms(1) }), {
     seed: 1,
   })
-  const { output } = new RunState(simulation.hosts[0]!.environment, true, true)
+  const { output } = new RunState(simulation.hosts[0]!.environment, 'all', true)
   simulation.run()
   expect(output).toEqual(
     ['x'.repeat(300), 'the café'].map((text) => ({ at: 0, node: 'api', text })),

@@ -3,8 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
-import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { ms, races, seconds, serviceFaults } from '../../../src/engine.ts'
+import { addTallies } from '../../../src/explore/batch.ts'
+import { formatLongRuns } from '../../../src/inline/report/long-run-summary.ts'
 import { countListItems } from '../../../src/testing/fast-check/long-lists.ts'
 import { drawSample, drawWorkload } from '../../../src/testing/fast-check/sampling.ts'
 
@@ -63,11 +65,12 @@ describe('the lists of long runs', () => {
   })
 
   test('are measured despite cycles, and without calling getters', () => {
-    const get = vi.fn()
+    let readCount = 0
+    const get = () => readCount++
     const items: unknown[] = [Object.defineProperty({}, 'lazy', { get, enumerable: true })]
     items.push(items)
     expect(countListItems({ items })).toBe(2)
-    expect(get).not.toHaveBeenCalled()
+    expect(readCount).toBe(0)
   })
 })
 
@@ -129,10 +132,11 @@ describe('a long run that reaches until', () => {
     })
 
   test('does not count as passed, and neither fails nor warns', async () => {
-    const log = vi.spyOn(console, 'log').mockImplementation(() => {})
-    onTestFinished(() => log.mockRestore())
-    await waitIfLong((sim) => sim.sleep(seconds(2)))
-    expect(log).toHaveBeenCalledWith(expect.stringMatching(/^[0-2] runs? with long lists/))
+    const body = (sim: Sim) => sim.sleep(seconds(sim.operations.length === 10 ? 2 : 0))
+    const diagnostics = { 'not-explored:long-runs': 'error' } as const
+    await waitIfLong(body)
+    await expect(run({ ...options, diagnostics }, body)).rejects.toThrow(/[1-3] of 3 long runs/)
+    expect(formatLongRuns(addTallies({ longRuns: 3, undecidedLong: 1 }))).toMatch(/^2 runs /)
   })
 
   test.for([{}, { until: seconds(60), events: 100 }])(
