@@ -1,5 +1,5 @@
 // A named replay is one that the user asks for: by a token, a file, or the name of a search's run.
-// Whoever asks expects the failure, so a pass is explained. These diagnostics are notes, because the
+// That user expects the failure, so a pass is explained. These diagnostics are notes, because the
 // usual reason for a pass is that the bug is fixed.
 
 import { basename } from 'node:path'
@@ -33,7 +33,7 @@ export function readNamedFailure(tokenOrPath: string): NamedFailure {
 }
 
 /** Returns a noun phrase without its article. */
-export function formatFailureName({ path }: NamedFailure): string {
+export function formatFailureName({ path }: { readonly path?: string | undefined }): string {
   return path === undefined ? "token's failure" : `saved failure ${path}`
 }
 

@@ -1,5 +1,6 @@
 import { basename } from 'node:path'
 import type { Diagnostic } from '../simulator/kernel/diagnostics.ts'
+import { formatFailureName } from './named-replay.ts'
 
 /**
  * A note, because the file of a fixed bug must not fail a strict test.
@@ -7,7 +8,7 @@ import type { Diagnostic } from '../simulator/kernel/diagnostics.ts'
  * @param reason A clause that says why the test does not allow the fault.
  */
 export function describeSkippedFault(path: string | undefined, reason: string): Diagnostic {
-  const name = path === undefined ? "token's failure" : `saved failure ${path}`
+  const name = formatFailureName({ path })
   return {
     code: 'skipped-fault',
     subject: path === undefined ? 'token' : basename(path, '.json'),

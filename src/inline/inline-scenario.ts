@@ -11,7 +11,6 @@ import { equal } from '../simulator/data/equal.ts'
 import { measureJson } from '../simulator/data/json-size.ts'
 import type { Diagnostic } from '../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
-import { formatTime, type Micros } from '../simulator/kernel/time.ts'
 import type { AnyMessage } from '../simulator/node/context.ts'
 import { defineNode } from '../simulator/node/define-node.ts'
 import type { NodeDefinition, NodeSpec } from '../simulator/node/definition.ts'
@@ -19,7 +18,6 @@ import { getContents } from '../simulator/node/envelope.ts'
 import type { NodeInstance } from '../simulator/node/instance/node-instance.ts'
 import { terminationTimer } from '../simulator/node/runtime-fault-kinds.ts'
 import type { TimerIdentity, TimerRequest } from '../simulator/node/timer-identity.ts'
-import { ignoreAsyncWork } from '../simulator/simulation/isolation/async-work.ts'
 import { defaultContinuations } from '../simulator/simulation/loop/real-code-loops.ts'
 import type { SimulatedEnvironment } from '../simulator/simulation/loop/simulated-environment.ts'
 import { defineRoughScenario, scenario } from '../simulator/simulation/scenario/define-scenario.ts'
@@ -31,7 +29,9 @@ import type {
   ScenarioParts,
 } from '../simulator/simulation/scenario/scenario.ts'
 import { runSimulation, Simulation } from '../simulator/simulation/simulation.ts'
-import { refuseSharedQueue, releaseRun } from './checks/dropped-timers.ts'
+import { releaseRun } from './checks/dropped-timers.ts'
+import { checkHang } from './checks/hang.ts'
+import { checkDeclarations } from './checks/node-declarations.ts'
 import { warnOfDoneCallback } from './checks/run-warnings.ts'
 import { observeRun, TestObservations } from './checks/test-observations.ts'
 import type { FakeDiscoveries } from './fakes/fake-discoveries.ts'
@@ -41,22 +41,16 @@ import { GeneratedWorkload } from './generated/generated-workload.ts'
 import { emptyRandomPools } from './globals/random-pools.ts'
 import { hideCallsOfEarlierRuns } from './globals/spies.ts'
 import { shareProgramsBetweenRuns } from './programs/body-programs.ts'
-import { describeBusyConnections, realClientCheck } from './real-sockets/real-client-check.ts'
 import { getDescriber, NodeDescriber } from './report/node-describer.ts'
 import { ObjectSnapshot } from './report/object-snapshot.ts'
-import {
-  identifyAwait,
-  listPendingAwaits,
-  type PendingAwait,
-  trackAwaits,
-} from './report/pending-awaits.ts'
+import { trackAwaits } from './report/pending-awaits.ts'
 import { listSnapshotChanges } from './report/snapshot-changes.ts'
 import { TimerModels } from './report/timer-models.ts'
 import { summarizeValue } from './report/value-summary.ts'
 import { trackAsyncSources } from './run/async-sources.ts'
 import { trackContinuations } from './run/continuations.ts'
 import { adjustTimes, enforceDeadline, runsToEndTime } from './run/fault-ending.ts'
-import { type Incarnation, thenableAdvice, wakeUpTimer } from './run/incarnation.ts'
+import { type Incarnation, wakeUpTimer } from './run/incarnation.ts'
 import { checkMicrotaskDrain } from './run/microtasks.ts'
 import { addOperations, checkOperations } from './run/operations.ts'
 import { cleanups, runAsOwner } from './run/ownership.ts'
@@ -67,7 +61,6 @@ import type { Sim } from './sim-interface.ts'
 import { receiveMessage } from './sim-node.ts'
 import type { SimulatedOptions } from './simulated-options.ts'
 import { receivePacket } from './sockets/node-network.ts'
-import { formatFrame } from './stack-frames.ts'
 
 /** A context or a property's view of a node. In the simulator, both have the node's instance. */
 interface InstanceHolder {
@@ -431,19 +424,11 @@ export class InlineScenario {
         exercised: () => 1,
         ended: ({ at }) => {
           const run = this.runs.get((view as unknown as InstanceHolder).instance.environment)!
-          if (run.state.isFinished) {
-            run.state.hasDroppedWork ||= run.hasPendingWaits
-            // A suite does not wait for the requests that a fault has left unanswered.
-            if (this.test.hooks) run.state.hasDroppedWork = false
-            return null
-          }
-          const awaits = listPendingAwaits(run.state)
-          const pending = new Set(awaits.map(identifyAwait))
-          const isSameHang = this.requiredAwaits.every((required) => pending.has(required))
-          const message = isSameHang ? describeHang(run, awaits, at) : null
-          run.state.refusal ??= realClientCheck?.explainFailure() ?? null
-          ignoreAsyncWork(() => refuseSharedQueue(run))
-          return message
+          if (!run.state.isFinished) return checkHang(run, this.requiredAwaits, at)
+          run.state.hasDroppedWork ||= run.hasPendingWaits
+          // A suite does not wait for the requests that a fault has left unanswered.
+          if (this.test.hooks) run.state.hasDroppedWork = false
+          return null
         },
       }),
     }
@@ -454,47 +439,4 @@ export class InlineScenario {
 function getDataSize(message: AnyMessage): number {
   const { type, bytes } = Object(getContents(message))
   return type === 'DATA' && typeof bytes === 'string' ? bytes.length : measureJson(message)
-}
-
-/** Refuses a run whose nodes differ from those that the scenario was built from. */
-function checkDeclarations(
-  { state, declarations }: TestRun,
-  discovered: ReadonlyMap<string, NodeDeclaration>,
-  nodesOfPlan: readonly string[],
-): void {
-  for (const name of new Set([...discovered.keys(), ...declarations.keys()])) {
-    const [first, again] = [discovered.get(name), declarations.get(name)]
-    if (typeof first !== typeof again || !nodesOfPlan.includes(name))
-      state.refuse(
-        new UsageError(
-          `The node '${name}' is declared in some runs only. Every run must declare the same nodes.`,
-        ),
-      )
-    else if (typeof first === 'object' && typeof again === 'object' && !isSameSpec(first, again))
-      state.refuse(
-        new UsageError(
-          `The handler node '${name}' has another definition or other options in each run. Create it outside the test body, and pass it to sim.node.`,
-        ),
-      )
-  }
-}
-
-function isSameSpec(first: NodeSpec, second: NodeSpec): boolean {
-  return first.definition === second.definition && equal(first.options, second.options)
-}
-
-function describeHang(run: TestRun, awaits: readonly PendingAwait[], endedAt: Micros): string {
-  const isExtended = endedAt < run.scenario!.until && run.control.getCallFaults()?.endsBy !== null
-  const limit = `the option until${isExtended ? ', extended for the faults' : ''}`
-  const lines = [`The test is still waiting after ${formatTime(endedAt)} (${limit}).`]
-  for (const { node, frame, since, isExternal } of awaits)
-    lines.push(
-      `${node} waits at ${formatFrame(frame)} since ${formatTime(since)}` +
-        (isExternal ? ', for a promise from outside this run; await it before simulated()' : ''),
-    )
-  for (const { name, isAlive, result } of run.incarnations.values())
-    if (!isAlive) lines.push(`${name} is down`)
-    else if (result === null && name !== testNodeName)
-      lines.push(`${name} is still starting: its function has not returned. ${thenableAdvice}`)
-  return [...lines, ...describeBusyConnections()].join('\n')
 }

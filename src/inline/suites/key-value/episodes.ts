@@ -177,7 +177,7 @@ const episodes = {
       wait(0.5),
     ],
   },
-  // One read sees a write that is still on its way to the other servers, and the next must too.
+  // One read sees a write that has not yet reached the other servers, and the next must too.
   'partial-write': {
     needs: ['delays'],
     draw: (random) => [
