@@ -1,5 +1,5 @@
 /** The ratio of the medians, and the range of the per-repeat ratios. */
-export function ratioOfMedians(
+function ratioOfMedians(
   measured: readonly number[],
   base: readonly number[],
 ): { ratio: number; low: number; high: number } {
@@ -9,6 +9,15 @@ export function ratioOfMedians(
     low: Math.min(...ratios),
     high: Math.max(...ratios),
   }
+}
+
+export function formatRatio(
+  measured: readonly number[],
+  base: readonly number[],
+  unit = '',
+): string {
+  const { ratio, low, high } = ratioOfMedians(measured, base)
+  return `${formatNumber(ratio)}${unit} (${formatNumber(low)}–${formatNumber(high)})`
 }
 
 export function formatNumber(value: number): string {

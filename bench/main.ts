@@ -33,6 +33,7 @@ const benchmarks: Record<string, { readonly prepare?: Command; readonly run: Com
     prepare: install('test/services'),
     run: npm('run', 'bench', '--prefix', 'test/services', '--'),
   },
+  'set-up': { prepare: install('test/servers', '--omit=dev'), run: script('set-up') },
   sqlite: { prepare: install('test/sqlite'), run: ['test/sqlite/benchmark.mjs'] },
   steps: { run: script('steps') },
   stores: { run: ['bench/stores/main.mjs'] },

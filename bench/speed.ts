@@ -4,12 +4,13 @@
  * A filter word can list alternatives, as in `'Raft|Kafka'`. If `LIGHTCONE_RELEASE` names a
  * built checkout, each figure of lightcone is also measured with that build.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { availableParallelism, cpus, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { formatTable } from '../scripts/markdown-table.ts'
-import { formatNumber, ratioOfMedians, showProgress } from './figures.ts'
+import { findRelease, parseRepeats, refuse } from './arguments.ts'
+import { formatRatio, showProgress } from './figures.ts'
 import { MeasuredBuild } from './measured-build.ts'
 import { type Row, rows, units } from './rows.ts'
 
@@ -20,18 +21,14 @@ const { values, positionals } = parseArgs({
   options: { repeats: { type: 'string', default: '3' }, write: { type: 'boolean' } },
   allowPositionals: true,
 })
-const repeats = Number(values.repeats)
+const repeats = parseRepeats(values.repeats)
 const hasWord = (title: string, word: string) => word.split('|').some((one) => title.includes(one))
 const chosen = rows.filter(({ title }) => positionals.every((word) => hasWord(title, word)))
 if (chosen.length === 0) refuse(`No row of ${PAGE} has the words: ${positionals.join(' ')}`)
-if (!Number.isInteger(repeats) || repeats < 1)
-  refuse(`Expected --repeats to be a positive integer, got ${values.repeats}.`)
 if (values.write && positionals.length > 0)
   refuse('--write replaces all rows by those of one run. Leave out the filter words.')
 
-const releasePath = process.env.LIGHTCONE_RELEASE
-if (releasePath !== undefined && !existsSync(join(releasePath, 'dist')))
-  refuse(`Expected LIGHTCONE_RELEASE to name a built checkout, but ${releasePath} has no dist.`)
+const releasePath = findRelease()
 
 const folder = mkdtempSync(join(tmpdir(), 'lightcone-bench-'))
 const current = new MeasuredBuild('.', join(folder, 'current'))
@@ -63,11 +60,6 @@ const table = formatTable(
 const results = `${describeRun()}\n\n${table}\n`
 console.log(results)
 if (values.write) writeFileSync(PAGE, readFileSync(PAGE, 'utf8').replace(RESULTS, `\n${results}\n`))
-
-function refuse(message: string): never {
-  console.error(message)
-  process.exit(64)
-}
 
 function measureFigures(): void {
   const figures = [...new Set(chosen.flatMap(listFigures))]
@@ -109,11 +101,6 @@ function compareBuilds(figure: string, base: MeasuredBuild): string {
     base.unavailable.get(figure) ??
     formatRatio(current.samples.get(figure)!, base.samples.get(figure)!)
   )
-}
-
-function formatRatio(measured: readonly number[], base: readonly number[], unit = ''): string {
-  const { ratio, low, high } = ratioOfMedians(measured, base)
-  return `${formatNumber(ratio)}${unit} (${formatNumber(low)}–${formatNumber(high)})`
 }
 
 function describeRun(): string {
