@@ -5,8 +5,7 @@ import { BuiltCommand } from '../cli/built-command.ts'
 import { builtPackage } from '../cli/built-package.ts'
 
 /** Returns a function that writes files to a user's project, and gives vitest's results for them. */
-export function createVitestProject() {
-  const project = new BuiltCommand()
+export function createVitestProject(project = new BuiltCommand()) {
   onTestFinished(() => project.remove())
   project.link('node_modules/lightcone', builtPackage())
   project.write(
