@@ -48,6 +48,12 @@ export function joinPhrases(phrases: readonly string[], conjunction = 'and'): st
     : `${phrases.slice(0, -1).join(', ')} ${conjunction} ${phrases.at(-1)}`
 }
 
+/** Puts the head of a step and its details on one line. The head of a call has a colon already. */
+export function joinClauses([head = '', ...details]: readonly string[], kind = 'step'): string {
+  if (details.length === 0) return head
+  return `${head}${kind === 'step' ? ':' : ';'} ${details.join('; ')}`
+}
+
 /** Formats the positions of the true flags, from 1: `2 and 4–7`. */
 export function formatRanges(flags: readonly boolean[]): string {
   const ranges = [...groupAdjacent([...flags.keys()], (index) => flags[index])]
@@ -136,28 +142,27 @@ export function formatRoundedTime(time: Micros): string {
   return time === 0 ? '0 ms' : formatTime(Math.round(time / unit) * unit)
 }
 
-/** Breaks a line at spaces into lines of at most `width` characters. */
+/** Breaks a line into lines of at most `width` characters: between fields, or else at spaces. */
 export function wrapLine(text: string, width: number): string[] {
   const lines: string[] = []
   let rest = text
   while (rest.length > width) {
     // A time stays with its unit.
-    const space = rest
-      .slice(0, width + 5)
-      .replace(/(?<=\d) (?=(?:µs|ms|s)\b)/g, '_')
-      .lastIndexOf(' ', width)
-    const end = space > width - wordLengthMax ? space : width
+    const start = rest.slice(0, width + 5).replace(/(?<=\d) (?=(?:µs|ms|s)\b)/g, '_')
+    const fieldEnd = /[{→]/.test(text) ? start.lastIndexOf(', ', width - 1) + 1 : 0
+    const ends = [fieldEnd, start.lastIndexOf(' ', width)]
+    const end = ends.find((index) => index > Math.max(0, width - wordLengthMax)) ?? width
     lines.push(rest.slice(0, end))
     rest = rest.slice(end).trimStart()
   }
   return [...lines, rest]
 }
 
-/** Wraps `text` after `prefix`, and indents its further lines a little more. */
-export function wrapAfter(prefix: string, text: string): string[] {
+/** Wraps `text` after `prefix`, and indents its further lines by `hangingIndent` more. */
+export function wrapAfter(prefix: string, text: string, hangingIndent = 2): string[] {
   const [first, ...more] = wrapLine(text, lineLengthMax - prefix.length)
   if (more.length === 0) return [prefix + text]
-  const indent = ' '.repeat(prefix.length + 2)
+  const indent = ' '.repeat(prefix.length + hangingIndent)
   const rest = wrapLine(text.slice(first!.length).trimStart(), lineLengthMax - indent.length)
   return [prefix + first, ...rest.map((line) => indent + line)]
 }

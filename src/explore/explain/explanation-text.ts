@@ -159,15 +159,19 @@ function abbreviateScript({ scriptLines, necessary, brief: { parts } }: Explanat
   // In a shortened run, `necessary` lists the faults before the entries that only set the timing.
   const ascending = [...parts, ...necessary.toReversed()]
   const rank = ({ name }: ScriptLine) => -ascending.lastIndexOf(name!)
-  const format = (line: ScriptLine) => truncateLine(markLine(line, necessary))
+  // The end of a fault's line says when it happens.
+  const format = (line: ScriptLine) =>
+    line.kind === 'fault'
+      ? wrapAfter('', markLine(line, necessary), 4)
+      : truncateLine(markLine(line, necessary))
   return [...groupBy(scriptLines, ({ kind }) => kind)].flatMap(([kind, lines]) => {
     if (kind === undefined) return lines.flatMap(({ text }) => wrapAfter('  ', text))
-    if (lines.length <= linesPerKindMax) return lines.map(format)
+    if (lines.length <= linesPerKindMax) return lines.flatMap(format)
     // Most pins and timers of a shortened run only order its steps.
     const candidates = kind === 'pin' || kind === 'timer' ? lines.filter(isNecessary) : lines
     const shown = sortBy(candidates, rank).slice(0, linesPerKindMax - 1)
     return [
-      ...lines.filter((line) => shown.includes(line)).map(format),
+      ...lines.filter((line) => shown.includes(line)).flatMap(format),
       `  … ${lines.length - shown.length} ${kind}s${shown.length > 0 ? ' more' : ''}`,
     ]
   })

@@ -73,7 +73,7 @@ function createRow(
         const effect = handled.includes(transit) ? formatMainEffect(transit.delivery!, context) : ''
         return effect === '' ? transit.arrow : { ...transit.arrow, effect }
       })
-      return { clauses: [action + effects.join('')], label: '', action, arrows }
+      return { head: action, details: effects.filter(Boolean), label: '', action, arrows }
     },
   }
 }

@@ -106,9 +106,9 @@ export function formatReply(call: DescribedCall, context: TextContext): string {
 export function formatHandling({ delivery }: Transit, context: TextContext): string {
   if (delivery === undefined) return ''
   const effects = listLocalEffects(delivery, context)
-  const text = effects.length === 0 ? '' : `; ${delivery.event.node}: ${effects.join('; ')}`
-  if (!precedesFailedCheck(delivery, context)) return text
-  return `${text}; then ${context.findings.thrownBy} fails`
+  const texts = effects.length === 0 ? [] : [`${delivery.event.node}: ${effects.join('; ')}`]
+  if (precedesFailedCheck(delivery, context)) texts.push(`then ${context.findings.thrownBy} fails`)
+  return texts.join('; ')
 }
 
 function describeGateway({ hitBy }: CallPart): string {

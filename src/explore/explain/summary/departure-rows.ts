@@ -89,12 +89,9 @@ export function describeDepartures(
     isSlice,
   }: Readonly<Record<'rows' | 'omitted', readonly Row[]> & { isSlice: boolean }>,
   analysis: Analysis,
-  isNumbered: boolean,
 ): string[] {
   const name = (some: readonly Row[]) =>
-    isNumbered
-      ? `${some.length === 1 ? 'step' : 'steps'} ${formatRanges(rows.map((row) => some.includes(row)))}`
-      : pluralize(some.length, 'step')
+    `${some.length === 1 ? 'step' : 'steps'} ${formatRanges(rows.map((row) => some.includes(row)))}`
   const sentences: string[] = []
   const marked = rows.filter(isMarked)
   if (marked.length > 0) {

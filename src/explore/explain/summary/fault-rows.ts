@@ -89,7 +89,8 @@ function createRow(step: Step, { graph, localCalls }: Analysis): Omit<Row, 'dist
     contents: describeFault(fault),
     format() {
       const label = describeAsEvent(fault, localCalls)
-      return { clauses: [label + formatCountRemark(fault) + describeLosses(fault, graph)], label }
+      const head = label + formatCountRemark(fault) + describeLosses(fault, graph)
+      return { head, details: [], label }
     },
   }
 }

@@ -108,15 +108,14 @@ function listTimerChanges(step: Step): string[] {
 export function createTimeoutRow(line: Line, analysis: Analysis, remarks: readonly string[]): Row {
   const byTimer = groupBy(line, ({ event, timerFired }) => `${event.node} ${timerFired?.label}`)
   const label = `${line.length} idle timeouts, until ${formatRoundedTime(line.at(-1)!.event.at)}`
-  const opening = `${label}${remarks.map((remark) => ` (${remark})`).join('')}:`
+  const head = `${label}${remarks.map((remark) => ` (${remark})`).join('')}`
   const areEqual = groupBy(line, (step) => identify(step, analysis)).size === 1
   const format = (context: TextContext) => {
     const byEffects = groupBy(byTimer.values(), (steps) => describeTimer(steps, context, areEqual))
-    const clauses = [...byEffects].map(
-      ([text, timers], index) =>
-        `${text} at ${formatNodes(timers.map(([step]) => step!.event.node!))}${index < byEffects.size - 1 ? ';' : ''}`,
+    const details = [...byEffects].map(
+      ([text, timers]) => `${text} at ${formatNodes(timers.map(([step]) => step!.event.node!))}`,
     )
-    return { clauses: [opening, ...clauses], label }
+    return { head, details, label }
   }
   return {
     ...createStepRow(line, analysis),

@@ -72,7 +72,8 @@ export function listOperationRows(analysis: Analysis, covered: Set<Step>): Row[]
           : findDistance(relevance, steps) + otherDistance,
       shape: 'operation',
       format: () => ({
-        clauses: [`${client}: ${request}${start} → ${result}${answered}`],
+        head: `${client}: ${request}${start} → ${result}${answered}`,
+        details: [],
         label: requests.length === 0 || isGathered ? `${request} → ${result}` : '',
       }),
     }

@@ -2,8 +2,10 @@
 
 import { equal } from '../../../simulator/data/equal.ts'
 import { type Analysis, hasRealCode } from '../analysis.ts'
+import { joinClauses } from '../event-text.ts'
 import { formatRepetitions } from '../folding/folding.ts'
 import { clockLegend, createShortener, hasClockReading } from '../timeline/short-forms.ts'
+import { generalizePath } from '../timeline/steps.ts'
 import { createTextContext, type Detail } from '../timeline/text-context.ts'
 import { ValuePrinter } from '../timeline/value-text.ts'
 import { formatDepartures, isMarked } from './departure-rows.ts'
@@ -12,7 +14,7 @@ import { isIncidental } from './step-rows.ts'
 
 interface RowStyle {
   readonly detail: Detail
-  readonly isNumbered: boolean
+  readonly refersByTime?: boolean
   readonly departureText?: string
 }
 
@@ -28,12 +30,12 @@ interface FormattedRows {
 export function formatRows(
   rows: readonly Row[],
   analysis: Analysis,
-  { detail, isNumbered, departureText }: RowStyle,
+  { detail, refersByTime, departureText }: RowStyle,
   sentences: readonly string[],
 ): FormattedRows {
   // An operation's row stands at its result, so it is not the step that sent its request.
   const shown = rows.flatMap(({ kind, steps }, index) =>
-    steps.map((step) => [step, isNumbered && kind === 'step' ? index + 1 : undefined] as const),
+    steps.map((step) => [step, !refersByTime && kind === 'step' ? index + 1 : undefined] as const),
   )
   const isRealCode = hasRealCode(analysis)
   const printer = new ValuePrinter()
@@ -44,9 +46,7 @@ export function formatRows(
   const context = { ...createTextContext(analysis, new Map(shown), detail, printer), folded }
   const texts = rows.map((row) => {
     const text = row.format(context)
-    const repetition = formatRepetitions(row)
-    const clauses = repetition ? [...text.clauses, repetition] : text.clauses
-    return { ...text, repetition, clauses: isNumbered ? clauses : [clauses.join(' ')] }
+    return { ...text, repetition: formatRepetitions(row), clauses: [text.head, ...text.details] }
   })
   // A name could hide the decisive field of the step that fails, is marked, or informs a restarted node.
   const isDecisive = (row: Row) =>
@@ -62,13 +62,12 @@ export function formatRows(
     const { kind, event, at, node, source, isFault } = row
     const { clauses, label, action, repetition, arrows = row.arrows } = texts[index]!
     const departure = departures[index]
-    const text = shorten(clauses.join(' '))
-    const printedSource = formatRowSource(row, rows)
-    const hasNames = (isNumbered || isRealCode) && !equal(named[index], clauses)
+    const text = shorten(joinClauses(clauses, kind)) + (repetition ? ` ${repetition}` : '')
     return {
       kind,
-      ...(isNumbered && { number: index + 1, clauses }),
-      ...(hasNames && { namedClauses: named[index]!.map(shorten) }),
+      number: index + 1,
+      clauses: clauses.map(shorten),
+      ...(!equal(named[index], clauses) && { namedClauses: named[index]!.map(shorten) }),
       event,
       at,
       node,
@@ -76,7 +75,8 @@ export function formatRows(
       ...(action !== undefined && { action: shorten(action) }),
       ...(repetition !== undefined && { repetition }),
       source,
-      ...(printedSource !== null && { printedSource }),
+      ...(source !== null && hasShortSource(row) && { printedSource: source }),
+      sourceKey: getSourceKey(row),
       isFault,
       ...(isIncidental(row, analysis) && { isIncidental: true }),
       ...(departure !== undefined && { departure: departureText ?? departure }),
@@ -110,16 +110,16 @@ function addArguments({ call, steps }: Row, printer: ValuePrinter): void {
     printer.addArguments([before, after], 'value')
 }
 
-/**
- * Real code has short locations already, with the names of their packages. It has one handler for all
- * messages, whose line is printed once.
- */
-function formatRowSource(row: Row, rows: readonly Row[]): string | null {
-  const { source, call, steps } = row
-  if (source === null) return null
-  if (call === undefined && steps.every(({ description }) => description?.source !== source))
-    return null
-  const isHandler = (other: Row) =>
-    other.kind === 'step' && other.source === source && Boolean(other.steps[0]?.origin?.to)
-  return isHandler(row) && rows.find(isHandler) !== row ? '' : source
+/** Real code has short locations already, with the names of their packages. */
+function hasShortSource({ source, call, steps }: Row): boolean {
+  return call !== undefined || steps.some(({ description }) => description?.source === source)
+}
+
+function getSourceKey({ kind, call, steps: [step] }: Row): string {
+  if (call !== undefined) return `call ${call.name}`
+  if (kind !== 'step' || step === undefined) return kind
+  const { event, origin, description, timerFired } = step
+  if (description === undefined) return origin?.message.type ?? timerFired?.label ?? event.kind
+  // Real code has one handler for all messages.
+  return origin?.to ? 'message' : generalizePath(description.text ?? event.kind)
 }

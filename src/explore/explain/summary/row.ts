@@ -2,6 +2,7 @@ import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { DescribedCall } from '../described-calls.ts'
 import type { Overwrite } from '../folding/overwrites.ts'
 import type { Ranked } from '../timeline/relevance.ts'
+import type { StepText } from '../timeline/step-text.ts'
 import type { Step } from '../timeline/steps.ts'
 import type { TextContext } from '../timeline/text-context.ts'
 
@@ -30,7 +31,7 @@ export interface Arrow {
 export interface SummaryStep {
   /** A client's operation, a call with its reply, a fault, or a step of one node. */
   readonly kind: 'operation' | 'call' | 'fault' | 'step'
-  /** Its position from 1, by which other steps refer to it. The steps of real code have none. */
+  /** Its position from 1, by which other steps refer to it. */
   readonly number?: number
   /** The index of its main event in the run. */
   readonly event: number
@@ -40,14 +41,18 @@ export interface SummaryStep {
   readonly text: string
   /** For a call: `text` without the effects, which its arrows have. @internal */
   readonly action?: string
-  /** The parts of `text` between which a line is best broken. @internal */
+  /** The head of `text`, and then each of its details. @internal */
   readonly clauses?: readonly string[]
-  /** For a report that is read whole: `clauses` with names for recurring values, if any. @internal */
+  /** For a report that is read whole: `clauses` without the long values that recur. @internal */
   readonly namedClauses?: readonly string[]
   /** The location of the code that ran, such as `lock.ts:12`, if it is known. */
   readonly source: string | null
-  /** For real code: `source` as it is printed; empty if an earlier step has it. @internal */
+  /** For real code: `source` as it is printed. @internal */
   readonly printedSource?: string
+  /** The user's own function that ran, which is printed in place of `source`. @internal */
+  readonly method?: { readonly name: string; readonly source: string }
+  /** Equal for steps that a reader expects to run the same code, such as calls of one name. @internal */
+  readonly sourceKey?: string
   /** The end of `text` that counts similar steps, such as `(3 times, until 2 s)`. @internal */
   readonly repetition?: string
   /** Whether it is a fault, or something that a fault hit. */
@@ -84,8 +89,7 @@ export interface Row
   readonly isBackground?: boolean
   /** Whether it is the one row that reports a fault, as opposed to a further effect of it. */
   readonly standsForFault?: boolean
-  format(context: TextContext): {
-    readonly clauses: readonly string[]
+  format(context: TextContext): StepText & {
     readonly label: string
     readonly action?: string
     /** Replaces the row's arrows, to add their effects. */

@@ -115,7 +115,7 @@ function listNoticeRows({ nodes, graph: { steps } }: Analysis): Row[] {
         contents: text,
         distance: noticeDistance,
         shape: generalizePath(text),
-        format: () => ({ clauses: [`${id}: ${text}`], label: text }),
+        format: () => ({ head: `${id}: ${text}`, details: [], label: text }),
       }
     })
   })

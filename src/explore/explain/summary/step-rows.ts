@@ -39,7 +39,7 @@ export function createStepRow(
     distance,
     shape: step.shape,
     format: (context) => ({
-      clauses: formatLine(line, context, { remarks, listsCalls: false }),
+      ...formatLine(line, context, { remarks, listsCalls: false }),
       label: truncateLine(formatLabel(step, context), 2 * labelLength),
     }),
   }

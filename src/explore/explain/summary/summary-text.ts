@@ -1,6 +1,7 @@
 import {
   alignRight,
   formatRoundedTime,
+  joinClauses,
   lineLengthMax,
   shortenSource,
   wrapAfter,
@@ -31,6 +32,8 @@ export interface FailureSummary {
   readonly isLiveness?: boolean
 }
 
+const detailIndent = 2
+
 /** Formats a summary in lines of 120 columns. `!` marks a fault or what it hit, `◆` a departure. */
 export function formatSummary(summary: FailureSummary): string[] {
   return [...formatHeadline(summary), ...formatSummaryBody(summary)]
@@ -39,13 +42,14 @@ export function formatSummary(summary: FailureSummary): string[] {
 /** Formats a summary without its headline and message. */
 export function formatSummaryBody(summary: FailureSummary): string[] {
   const { departures = [], conflict = [], introduction = [], steps, ending } = summary
-  const numbers = alignRight(steps.map(({ number }) => (number ? `${number}. ` : '')))
+  const numbers = alignRight(steps.map(({ number }, index) => `${number ?? index + 1}. `))
   const times = alignRight(steps.map(({ at }) => formatRoundedTime(at)))
+  const sources = listNewSources(steps)
   const wrap = (sentence: string) => wrapAfter('  ', sentence)
   return [
     ...[...departures, ...conflict, ...introduction].flatMap(wrap),
     ...steps.flatMap((step, index) =>
-      formatStep(`${getMark(step)} ${numbers[index]}${times[index]}  `, step),
+      formatStep(`${getMark(step)} ${numbers[index]}${times[index]}  `, step, sources[index]!),
     ),
     ...ending.flatMap(wrap),
   ]
@@ -56,19 +60,42 @@ function getMark({ departure, isFault }: SummaryStep): string {
   return isFault ? '!' : ' '
 }
 
-/** A clause that does not fit on the current line starts a new one. */
-function formatStep(prefix: string, step: SummaryStep): string[] {
-  const { text, departure } = step
+/** Leaves out the location of an unmarked step if the previous step of its kind has the same. */
+function listNewSources(steps: readonly SummaryStep[]): string[] {
+  const latest = new Map<string | undefined, string>()
+  return steps.map((step) => {
+    const key = step.method?.name ?? step.sourceKey
+    const source = formatSource(step)
+    const isRepeated = latest.get(key) === source && step.departure === undefined
+    if (source !== '') latest.set(key, source)
+    return isRepeated ? '' : source
+  })
+}
+
+/** A step that does not fit on one line has its head there, and its details below. */
+function formatStep(prefix: string, step: SummaryStep, source: string): string[] {
+  const { kind, text, repetition, departure } = step
   const clauses = step.namedClauses ?? step.clauses ?? [text]
-  const indent = ' '.repeat(prefix.length + 2)
-  const [first, ...rest] = clauses.with(-1, clauses.at(-1) + formatSource(step))
-  const lines = wrapAfter(prefix, first!)
-  for (const clause of rest) {
-    const longer = `${lines.at(-1)} ${clause}`
-    if (longer.length <= lineLengthMax) lines[lines.length - 1] = longer
-    else lines.push(...wrapAfter(indent, clause))
-  }
+  const [head, ...details] = clauses
+  const remarks = (repetition ? ` ${repetition}` : '') + source
+  const indent = ' '.repeat(prefix.length + detailIndent)
+  const line = prefix + joinClauses(clauses, kind) + remarks
+  const lines =
+    line.length <= lineLengthMax
+      ? [line]
+      : [...wrapAfter(prefix, head + remarks, 2 * detailIndent), ...formatDetails(indent, details)]
   return departure === undefined ? lines : [...lines, ...wrapAfter(indent, `◆ ${departure}`)]
+}
+
+/** A detail that does not fit on the current line starts a new one. */
+function formatDetails(indent: string, details: readonly string[]): string[] {
+  const lines: string[] = []
+  for (const detail of details) {
+    const longer = `${lines.at(-1)}; ${detail}`
+    if (lines.length > 0 && longer.length <= lineLengthMax) lines[lines.length - 1] = longer
+    else lines.push(...wrapAfter(indent, detail))
+  }
+  return lines
 }
 
 function formatHeadline({ headline, message }: FailureSummary): string[] {
@@ -78,7 +105,11 @@ function formatHeadline({ headline, message }: FailureSummary): string[] {
 }
 
 /** Formats the location that follows a step's text, unless the text already ends with it. */
-export function formatSource({ source, printedSource, text }: SummaryStep): string {
-  if (source === null || printedSource === '' || text.endsWith(` (${source})`)) return ''
+export function formatSource({ source, printedSource, method, text }: SummaryStep): string {
+  if (method !== undefined) {
+    const isNamed = method.name === '' || text.includes(`${method.name}()`)
+    return isNamed ? ` (${method.source})` : ` (${method.name}, ${method.source})`
+  }
+  if (source === null || text.endsWith(` (${source})`)) return ''
   return ` (${printedSource ?? shortenSource(source)})`
 }

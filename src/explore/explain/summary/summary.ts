@@ -35,7 +35,8 @@ export interface FailureFacts extends Pick<FailureSummary, 'headline' | 'message
 export interface SummaryStyle extends SelectionLimits {
   readonly sliceDetail: Detail
   readonly runDetail: Detail
-  readonly isNumbered: boolean
+  /** Whether steps refer to each other by their times, because their numbers are not shown. */
+  readonly refersByTime?: boolean
   /** Printed under each marked step in place of what the base would do, which may be a solution. */
   readonly departureText?: string
 }
@@ -45,7 +46,6 @@ export const reportStyle: SummaryStyle = {
   // A message that the slice does not deliver has no bearing on the failure.
   sliceDetail: { messageLength: 800, valueLength: 600, changesMax: 100, sentLength: 0 },
   runDetail: { messageLength: 240, valueLength: 120, changesMax: 10, sentLength: 100 },
-  isNumbered: true,
 }
 
 const shortDetail: Detail = { messageLength: 100, valueLength: 50, changesMax: 3, sentLength: 50 }
@@ -56,7 +56,7 @@ export const captionStyle: SummaryStyle & { readonly excerptRowsMax: number } = 
   excerptRowsMax: 14,
   sliceDetail: { ...shortDetail, sentLength: 0 },
   runDetail: shortDetail,
-  isNumbered: false,
+  refersByTime: true,
 }
 
 /** In characters. */
@@ -82,14 +82,11 @@ export function createSummary(
     ...[...reads, ...listEnding(analysis, facts, selection)].slice(0, endingsMax),
     ...describeOmissions(selection),
   ]
-  const isNumbered = style.isNumbered && !isRealCode
-  const { steps, shorten, legend } = formatRows(
-    selection.rows,
-    analysis,
-    { ...style, detail, isNumbered },
-    [message, ...ending],
-  )
-  const departures = describeDepartures(selection, analysis, isNumbered)
+  const { steps, shorten, legend } = formatRows(selection.rows, analysis, { ...style, detail }, [
+    message,
+    ...ending,
+  ])
+  const departures = describeDepartures(selection, analysis)
   // In a whole run of real code, each row names the fault that hit it.
   const isSelfExplanatory = isRealCode && !selection.isSlice && facts.shorteningLosses === 0
   const summary = {

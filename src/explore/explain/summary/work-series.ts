@@ -63,11 +63,8 @@ export function createWorkRow(line: Line, analysis: Analysis, remarks: readonly 
     const effects = [formatChanges({ ...first, changes: counters }, context), ...others].filter(
       Boolean,
     )
-    const opening = `${formatTrigger(first, context.messageLength, context)} (${[count, ...remarks].join('; ')})`
-    const clauses = [opening, ...effects].map((clause, index) =>
-      index === effects.length ? clause : `${clause}${index === 0 ? ':' : ';'}`,
-    )
-    return { clauses, label: `works ${count}` }
+    const head = `${formatTrigger(first, context.messageLength, context)} (${[count, ...remarks].join('; ')})`
+    return { head, details: effects, label: `works ${count}` }
   }
   return { ...row, format }
 }

@@ -4,7 +4,13 @@ import { sumBy } from '../../../simulator/data/collections.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import { renderDiagram } from '../../diagram/text.ts'
 import type { Analysis } from '../analysis.ts'
-import { alignRight, formatRoundedTime, shortenSource, truncateLine } from '../event-text.ts'
+import {
+  alignRight,
+  formatRoundedTime,
+  joinClauses,
+  shortenSource,
+  truncateLine,
+} from '../event-text.ts'
 import type { Findings, StepReason } from './anchors.ts'
 import { type Line, listDistinctRecipients } from './lines.ts'
 import { formatLine, formatTrigger } from './step-text.ts'
@@ -116,6 +122,7 @@ function formatWithEntries(line: Line, entries: readonly string[], context: Text
     entries.length > 4 ? `${entries[0]} and ${entries.length - 1} more` : entries.join(' ')
   const remarks = isFaultStep(step) || names === '' ? [] : [`by ${names}`]
   if (step.source !== null) remarks.push(step.description?.source ?? shortenSource(step.source))
-  const text = formatLine(line, context, { remarks, listsCalls: true }).join(' ')
+  const { head, details } = formatLine(line, context, { remarks, listsCalls: true })
+  const text = joinClauses([head, ...details])
   return isFaultStep(step) ? `${names || 'fault'}: ${text}` : text
 }

@@ -81,11 +81,15 @@ interface LineOptions {
   readonly listsCalls: boolean
 }
 
-/**
- * Formats the trigger of a line's steps, what is unusual about it, and all that they did. Returns
- * clauses, to be joined by spaces or line breaks.
- */
-export function formatLine(line: Line, context: TextContext, options: LineOptions): string[] {
+export interface StepText {
+  /** What happened, such as the arrival of a message. */
+  readonly head: string
+  /** Its effects. */
+  readonly details: readonly string[]
+}
+
+/** Formats the trigger of a line's steps, what is unusual about it, and all that they did. */
+export function formatLine(line: Line, context: TextContext, options: LineOptions): StepText {
   const [step] = line as [Step]
   const recipients = listDistinctRecipients(line)
   const isFailing = context.relevance.required.get(step)?.includes('violation')
@@ -105,10 +109,10 @@ export function formatLine(line: Line, context: TextContext, options: LineOption
       `its clock is ${formatRoundedTime(Math.abs(step.clockOffset))} ${step.clockOffset < 0 ? 'behind' : 'ahead'}`,
     )
   remarks.push(...options.remarks)
-  const effects = listEffects(line, context, options.listsCalls)
-  const opening = remarks.length > 0 ? `${trigger} (${remarks.join('; ')})` : trigger
-  if (effects.length === 0) return [opening]
-  return [`${opening}:`, ...effects.slice(0, -1).map((effect) => `${effect};`), effects.at(-1)!]
+  return {
+    head: remarks.length > 0 ? `${trigger} (${remarks.join('; ')})` : trigger,
+    details: listEffects(line, context, options.listsCalls),
+  }
 }
 
 function formatBroadcast(
@@ -181,11 +185,13 @@ function listRemarks(step: Step, { shown, graph }: TextContext): string[] {
     shown.get(other) ? `in step ${shown.get(other)}` : `at ${formatRoundedTime(other.event.at)}`
   const remarks: string[] = []
   const sender = graph.byEvent.get(origin?.step ?? -1)
-  if (sender && (shown.get(sender) || (isLate(step, graph) && !isDuplicate(step))))
+  // A run of real code has many messages, most of which directly follow their senders.
+  const namesSender = description === undefined && shown.get(sender) !== undefined
+  if (sender && (namesSender || (isLate(step, graph) && !isDuplicate(step))))
     remarks.push(`sent ${locate(sender)}`)
   const reason = getLossReason(step)
   if (reason !== undefined) remarks.push(lossReasons[reason] ?? reason)
-  if (event.kind === 'deliver' && isLate(step, graph) && shown.get(sender))
+  if (event.kind === 'deliver' && isLate(step, graph) && namesSender)
     remarks.push(`took ${formatRoundedTime(event.at - sender!.event.at)}`)
   const submitter = event.kind === 'worked' && graph.byEvent.get(event.cause ?? -1)
   if (submitter) remarks.push(`started ${locate(submitter)}`)
