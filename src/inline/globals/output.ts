@@ -29,14 +29,13 @@ export function omitInternalFrames(text: string): string {
   )
 }
 
-function capture({ run, instance, name }: Incarnation, formatText: () => string): void {
+function capture({ run, instance, name, describer }: Incarnation, formatText: () => string): void {
+  if (run.output === null) return
+  const text = omitInternalFrames(formatText())
   // Not added to the run's event log, whose indexes must be the same in runs that discard their
   // output.
-  run.output?.push({
-    at: instance.environment.now,
-    node: name,
-    text: omitInternalFrames(formatText()),
-  })
+  run.output.push({ at: instance.environment.now, node: name, text })
+  describer?.output.push(text)
 }
 
 const log: VirtualFunction = (node, args: unknown[]) => capture(node, () => format(...args))

@@ -51,9 +51,13 @@ export class ClosureState {
   /** Reads the variables again, so that the next snapshot has what was assigned to them. */
   read(): void {
     if (this.work > workMax || this.readCount++ >= readsMax) return
+    this.variables = this.listCurrent()
+  }
+
+  listCurrent(): Map<string, unknown> {
     const isExcluded = (value: unknown) =>
       isObject(value) && (value === this.owner || value === this.value)
-    this.variables = new Map(
+    return new Map(
       [...this.functions.values()]
         .flatMap((closure) => listCapturedVariables(closure, true))
         // Vitest turns imports into variables.

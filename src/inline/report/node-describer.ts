@@ -74,6 +74,8 @@ export const getDescriber = (instance: object): NodeDescriber | undefined =>
  */
 export class NodeDescriber implements EventDescriber {
   readonly state: StateObserver
+  /** What the node has printed, in a run that keeps its output. */
+  readonly output: string[] = []
   /** The events that have been handled but not yet described, oldest first. */
   private readonly drafts: DraftDescription[] = []
   /** The latest message that the node sent, and its position among the event's effects. */
@@ -250,6 +252,14 @@ export class NodeDescriber implements EventDescriber {
 
   listLatestChanges(): readonly Change[] {
     return this.drafts.at(-1)?.changes ?? []
+  }
+
+  readFields(): Record<string, unknown> {
+    return this.state.readFields()
+  }
+
+  takeOutput(): readonly string[] {
+    return this.output.splice(0)
   }
 
   listPending(): Wait[] {

@@ -6,6 +6,7 @@ import type { Change } from '../../simulator/data/change.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
 import { ClosureState } from './closure-state.ts'
+import { copyFields } from './field-copies.ts'
 import { ObjectSnapshot } from './object-snapshot.ts'
 import { listSnapshotChanges } from './snapshot-changes.ts'
 import { summarizeValue } from './value-summary.ts'
@@ -35,6 +36,7 @@ export class StateObserver {
   /** The other nodes that the current event may change directly. */
   private others: StateObserver[] = []
   private isFake = false
+  private isDown = false
   private value: unknown
   private snapshot = new ObjectSnapshot(undefined)
   private work = 0
@@ -61,12 +63,23 @@ export class StateObserver {
 
   noteCrash(): void {
     if (this.isFake) return
+    this.isDown = true
     this.value = undefined
     this.snapshot = new ObjectSnapshot(undefined)
     this.unreported = []
   }
 
+  /** Copies the current fields of the node's value, and its variables. */
+  readFields(): Record<string, unknown> {
+    if (this.isDown) return {}
+    const fields = copyFields(this.value)
+    const variables = Object.entries(copyFields(this.variables.listCurrent()))
+    const others = variables.filter(([name]) => !Object.hasOwn(fields, name))
+    return { ...fields, ...Object.fromEntries(others) }
+  }
+
   beginEvent(): void {
+    this.isDown = false
     this.variables.read()
     this.variables.remember()
     const isAffordable = this.run.foreignWork <= foreignWorkMax

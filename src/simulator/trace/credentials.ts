@@ -20,6 +20,23 @@ const placeholder = /^<(?:secret [\da-f]+|function|promise)>$/
 /** Too few to identify a value. */
 const checksumCount = 0x1000
 
+/** Set while `collectCredentials` runs. */
+const collector: { credentials: Set<string> | null } = { credentials: null }
+
+/** Runs a function, and also returns the credentials that were hidden in it. */
+export function collectCredentials<Result>(body: () => Result): {
+  result: Result
+  credentials: Set<string>
+} {
+  const credentials = new Set<string>()
+  collector.credentials = credentials
+  try {
+    return { result: body(), credentials }
+  } finally {
+    collector.credentials = null
+  }
+}
+
 /**
  * Copies data for printing.
  * @param path The keys that lead to the value.
@@ -77,7 +94,7 @@ function hideInString(text: string, path: readonly unknown[]): string {
   return text.replace(urlPassword, (_, start, password) => `${start}${describeSecret(password)}@`)
 }
 
-function isCredential(path: readonly unknown[]): boolean {
+export function isCredential(path: readonly unknown[]): boolean {
   const names = path
     .filter((key) => typeof key === 'string')
     .map((key) => key.toLowerCase().replace(/[^a-z]/g, ''))
@@ -86,6 +103,7 @@ function isCredential(path: readonly unknown[]): boolean {
   return credentialNameInSettings.test(name) && names.some((owner) => settingsName.test(owner))
 }
 
-function describeSecret(text: string): string {
+export function describeSecret(text: string): string {
+  collector.credentials?.add(text)
   return `<secret ${((hashText(text) >>> 0) % checksumCount).toString(16)}>`
 }
