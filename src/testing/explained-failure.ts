@@ -1,4 +1,3 @@
-import { basename } from 'node:path'
 import { createFailureSource } from '../corpus/host.ts'
 import { projectFolder } from '../corpus/project.ts'
 import { createReplayArgument, tokenLengthMax } from '../corpus/replay-argument.ts'
@@ -117,7 +116,7 @@ export function explainFailure(
         notLive: 'A test wrote it. For a page with the code, run its replay command with --report.',
       })
       rest.push(...formatExplanationHints(explanation, options, 'options'), link)
-      if (saved?.isNew) rest.push(`Saved as ${saved.path}, which is replayed first from now on.`)
+      if (saved?.isNew) rest.push(savedNote)
       const replayHints = saved
         ? [
             formatReplayCommand(
@@ -146,9 +145,7 @@ function formatReplayHints(
   )
   const command = file === null ? [target, placeholderFileName] : [target]
   const needsFile = target !== token
-  const optionsText = needsFile
-    ? `{ replay: ${quote(basename(target))} }`
-    : `{ token: ${quote(token)} }`
+  const optionsText = needsFile ? '{ replay: pathOfTheCopy }' : '{ token: theTokenAbove }'
   const assertion = `expect(myScenario).toUphold(${isDeclared ? quote(property) : 'myProperty'}, ${optionsText})`
   const replayHint = isDeclared
     ? formatReplayCommand(command, file)
@@ -162,6 +159,9 @@ function formatReplayHints(
       : []),
   ]
 }
+
+/** Precedes a command that has the file's path. */
+export const savedNote = 'Saved as the file below, which is replayed first from now on.'
 
 /** The file name shown for a scenario that has no file of its own. */
 export const placeholderFileName = 'my-scenario.ts'

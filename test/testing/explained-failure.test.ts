@@ -40,7 +40,7 @@ it('a plan that is too long for a token is kept in a file, and found again by it
   }
   const text = explainFailure(long, { budget: 0 }).text()
   expect(text).toMatch(/npx lightcone replay \S+\.json\n/)
-  expect(text).toMatch(/copy that file.*\n.*\{ replay: 'failure-\w+\.json' \}/)
+  expect(text).toMatch(/copy that file.*\n.*\{ replay: pathOfTheCopy \}/)
   expect(readFailure(/replay (\S+\.json)/.exec(text)![1]!).schedule).toBeDefined()
   expect(text).toContain('finds it again with { seeds: [7, 7] }')
 })
@@ -76,5 +76,6 @@ it('an undeclared property must be added for the command line, and is passed dir
   expect(text).toContain(
     'event by event, add the property to the holds list of the scenario:\n  npx lightcone replay lc1_',
   )
-  expect(text).toContain("expect(myScenario).toUphold(myProperty, { token: 'lc1_")
+  expect(text).toContain('expect(myScenario).toUphold(myProperty, { token: theTokenAbove })')
+  expect(text.match(/lc1_/g)).toHaveLength(1)
 })

@@ -313,7 +313,7 @@ function saveExplained(
   if (unshrunk === undefined) return formatAdvice()
   try {
     const { path } = unshrunk.replace(addSchedule(scenario, record, cache))
-    return [`Saved as ${path}, which is replayed first from now on.`, ...formatAdvice(path)]
+    return formatAdvice(path)
   } catch (error) {
     // A file that cannot be written must not hide the test's failure.
     const outcome = unshrunk.path ? `remains unshrunk in ${unshrunk.path}` : 'was not saved'

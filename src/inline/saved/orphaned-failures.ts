@@ -4,14 +4,15 @@
 // A call of `simulated` may choose its own title, which is known only once it has run. A folder is
 // therefore reported only if no test that was skipped or cut short can own it.
 
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { readCorpus, type SavedFailure } from '../../corpus/corpus.ts'
 import { defaultCorpusName, parseTestFileName } from '../../corpus/inline-failure.ts'
-import { formatPath, getNameWithin, projectFolder } from '../../corpus/project.ts'
+import { formatPath, getNameWithin, isFile, projectFolder } from '../../corpus/project.ts'
 import { quoteShellArgument } from '../../corpus/shell-command.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { editDistance } from '../../simulator/kernel/nearest.ts'
+import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { type DeclaredTest, formatCallTitle } from '../jest/jest-state.ts'
 import { type FailureFiles, formatFolderName } from './failure-files.ts'
 import { listSubfolders, ProjectFiles } from './project-files.ts'
@@ -79,10 +80,24 @@ function searchCorpora(file: FinishedFile): Diagnostic[] {
         const owner = classify(corpus, fileName, title)
         if (owner === 'other') continue
         const { saved } = readCorpus(formatPath(folder))
+        if (owner === 'gone' && !ownTitles.has(title) && hasMovedToNeighbour(file, saved)) continue
         if (saved.length > 0 && (owner === 'gone' || !mayHaveOwner(file, title, saved)))
           notes.push(describeOrphans(file, folder, saved, owner === 'gone'))
       }
   return notes
+}
+
+/** A renamed test file reports its own failures, with the command that moves them. */
+function hasMovedToNeighbour({ path }: FinishedFile, saved: readonly SavedFailure[]): boolean {
+  const hasTest = (testFile: string) =>
+    saved.some(({ failure: { testTitle } }) =>
+      testTitle?.split(' > ').every((name) => hasStringLiteral(testFile, name)),
+    )
+  const neighbours = readdirSync(dirname(path))
+    .filter((name) => /\.(?:test|spec)\.\w+$/.test(name))
+    .map((name) => join(dirname(path), name))
+    .filter((other) => isFile(other) && readFileSync(other, 'utf8').includes('simulated('))
+  return !hasTest(path) && neighbours.some(hasTest)
 }
 
 /** For a folder that none of the file's calls has used. */
@@ -128,7 +143,7 @@ function describeOrphans(
   const paths = saved.map(({ path }) => path)
   const reason = isFileGone
     ? `the test file ${fileName} has been renamed, moved or deleted`
-    : `no test of ${fileName} uses that folder now`
+    : `no test of ${fileName} uses the folder ${basename(folder)} now`
   const candidates = file.calls.filter((call) => call.folder !== null)
   const sameTitle = candidates.filter(({ name }) => basename(name) === basename(folder))
   const owners =
@@ -140,11 +155,13 @@ function describeOrphans(
   const otherMove = isFileGone
     ? `If that file has a new name, give the folder ${formatPath(dirname(folder))} the same name.`
     : 'For another test, pass its former name as the option title.'
+  // The commands have the paths.
+  const files = moves.length > 0 ? pluralize(paths.length, 'saved failure') : paths.join(', ')
   return {
     code: 'orphaned-failure',
     subject: `${fileName}/${basename(folder)}`,
     message: [
-      `no test replays ${paths.join(', ')}, because ${reason}.`,
+      `no test replays ${files}, because ${reason}.`,
       ...new Set(moves),
       ...(sameTitle.length === 0 && owners.length < candidates.length ? [otherMove] : []),
       'If the test is gone, delete its saved failures.',

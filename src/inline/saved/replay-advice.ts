@@ -6,6 +6,7 @@ import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { encodeTokenWithOriginal } from '../../explore/replay/token-original.ts'
 import { formatSeedArgument, parseRunName } from '../../explore/run-name.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { savedNote } from '../../testing/explained-failure.ts'
 
 /** Fits a command line of every shell, and a screen beside the report. */
 const tokenLengthMax = 2_000
@@ -31,11 +32,17 @@ export function formatReplayAdvice(record: FailureRecord, discovery: Discovery):
       ? `${purpose}:\n  ${command}`
       : `${purpose}, set this environment variable:\n  ${replayVariable}=${target}`
   }
-  const lines = savedPath === undefined ? [] : [formatReplay('To run it alone', savedPath)]
+  const lines =
+    savedPath === undefined ? [] : [savedNote, formatReplay('To run it alone', savedPath)]
   if (searchOptions === null) return lines
   const token = encodeTokenWithOriginal(discovery.scenario, record, tokenLengthMax)
   if (token.length <= tokenLengthMax)
-    return [formatReplay('To run it alone, on any machine', token)]
+    return [
+      ...(savedPath === undefined
+        ? []
+        : [`Saved as ${savedPath}, which is replayed first from now on.`]),
+      formatReplay('To run it alone, on any machine', token),
+    ]
   // All systematic runs of a test have one label.
   const options =
     parseRunName(seed)?.kind === 'systematic' ? searchOptions : `seed: ${formatSeedLiteral(seed)}`

@@ -16,7 +16,7 @@ import { contradictsFixedParameters } from '../../simulator/simulation/scenario/
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { selectSavedFailures } from '../corpus-selection.ts'
 import type { SavedFile } from '../explained-failure.ts'
-import { formatReplayCommand, placeholderFileName } from '../explained-failure.ts'
+import { formatReplayCommand, placeholderFileName, savedNote } from '../explained-failure.ts'
 import { announceFailure } from '../shrinking-progress.ts'
 import { type CheckContext, findFailure, type PlanResults } from './plan-runs.ts'
 import { describeOutdatedOperations } from './search-scope.ts'
@@ -105,7 +105,7 @@ function createAssertionError(
     ].join('\n'),
     found,
     ['The script:', ...formatScript(scenario, record.plan).map((line) => `  ${line}`)].join('\n'),
-    ...(saved?.isNew ? [`Saved as ${saved.path}, which is replayed first from now on.`] : []),
+    ...(saved?.isNew ? [savedNote] : []),
     formatReplayCommand(
       file === null ? [target, placeholderFileName] : [target],
       file,

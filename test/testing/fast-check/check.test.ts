@@ -154,7 +154,8 @@ describe('the corpus', () => {
     check(persistentLock, { runs: 1, corpus, file: 'lock' })
     const saving = messageOf(() => check(lock, { seed: 1, corpus, file: 'lock', save: true }))
     const [{ path }] = readCorpus(corpus).saved as [SavedFailure]
-    expect(saving).toContain(`Saved as ${path}, which is replayed first from now on.`)
+    expect(saving).toContain('Saved as')
+    expect(saving.split(path)).toHaveLength(2)
     const again = messageOf(() =>
       check(lock, { runs: 1, corpus, file: 'lock', assert: mutualExclusion }),
     )

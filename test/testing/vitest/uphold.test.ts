@@ -238,7 +238,8 @@ describe('the corpus', () => {
     const text = messageOf(() =>
       expect(lock).toUphold(mutualExclusion, { seeds: 5, corpus, file, save: true }),
     )
-    expect(text).toContain(`Saved as ${path()}, which is replayed first from now on.`)
+    expect(text).toContain('Saved as')
+    expect(text.split(path())).toHaveLength(2)
     expect(text).toContain(`npx lightcone replay ${path()}`)
     expect(readCorpus(corpus).saved[0]!.failure.plan.faults).toHaveLength(1)
   })

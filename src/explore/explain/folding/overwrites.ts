@@ -46,12 +46,18 @@ export function findOverwrites({ calls, graph }: Analysis): Map<DescribedCall, O
     return earlier
   }
   /** Prefers a call that names the same key. */
-  const findRead = (call: DescribedCall, { path }: Change) => {
+  const findRead = (call: DescribedCall, change: Change) => {
     const earlier = listEarlierCalls(call)
-    const keys = path.map(getKeyName)
-    const namesKey = (other: DescribedCall) => listArguments(other).some((it) => keys.includes(it))
-    return earlier.find(namesKey) ?? earlier[0]
+    return earlier.find((other) => namesKey(other, change)) ?? earlier[0]
   }
+  /** Lists the calls between `write` and `call` that follow from `read`, on any branch. */
+  const listLaterReads = (read: DescribedCall, write: DescribedCall, call: DescribedCall) =>
+    messages.filter(
+      (other) =>
+        other.request.deliveredIn! > write.request.deliveredIn! &&
+        (other.reply?.deliveredIn ?? Infinity) <= call.request.sentIn! &&
+        listEarlierCalls(other).includes(read),
+    )
   const writers = new Map<string, Write>()
   const overwrites = new Map<DescribedCall, Overwrite>()
   for (const { event, changes } of graph.steps) {
@@ -73,6 +79,10 @@ export function findOverwrites({ calls, graph }: Analysis): Map<DescribedCall, O
       const read = findRead(call, change)
       if (read === undefined || read.request.deliveredIn! >= write.request.deliveredIn!) continue
       if (listEarlierCalls(call).includes(write)) continue
+      // Only the last reply of a `Promise.all` leads to the call, but the caller has all of them.
+      const repeatsRead = (other: DescribedCall) =>
+        namesKey(other, change) || !namesKey(read, change)
+      if (listLaterReads(read, write, call).some(repeatsRead)) continue
       overwrites.set(call, { write, reads: [read, findRead(write, change) ?? read] })
     }
   }
@@ -84,6 +94,11 @@ function replacesValue({ kind, path, before }: Change, earlier: Change): boolean
     .slice(earlier.path.length)
     .reduce((value, key) => Object(value)[getKeyName(key)], earlier.after)
   return kind === 'set' && earlier.kind === 'set' && written === before
+}
+
+function namesKey(call: DescribedCall, { path }: Change): boolean {
+  const keys = path.map(getKeyName)
+  return listArguments(call).some((argument) => keys.includes(argument))
 }
 
 function listArguments({ request: { message } }: DescribedCall): string[] {

@@ -2,6 +2,7 @@
 
 import { countBy, groupBy, increment } from '../../../simulator/data/collections.ts'
 import { cutMiddle } from '../../../simulator/data/format.ts'
+import { ms } from '../../../simulator/kernel/time.ts'
 import type { Call, CallPart } from '../../../simulator/trace/calls/call.ts'
 import type { Analysis } from '../analysis.ts'
 import {
@@ -15,6 +16,12 @@ import { formatRoundedTime, truncateLine } from '../event-text.ts'
 import { maskIdsAndTimes } from '../timeline/short-forms.ts'
 import { isFaultStep } from '../timeline/steps.ts'
 import { requestLength } from './call-text.ts'
+
+/** Calls at shorter intervals are those of a loop that waits only for their replies. */
+const periodMin = ms(20)
+const periodTolerance = 0.1
+/** So many equal intervals in a row make a call periodic. */
+const periodCountMin = 3
 
 /** The text of a PostgreSQL message lacks its parameters and rows. */
 function getContents(call: Call, part: CallPart): string {
@@ -40,8 +47,35 @@ export function findChangedCalls({ calls, baseline }: Analysis): Set<DescribedCa
   )
 }
 
+/**
+ * Finds the nodes that send or get heartbeats or polls. Any fault shifts such traffic, so the first
+ * difference at these nodes is seldom the cause of a failure.
+ */
+function findPeriodicNodes({ calls, baseline }: Analysis): Set<string> {
+  const series = [calls, baseline.calls].flatMap((run: readonly Call[]) => [
+    ...groupBy(
+      run.filter((call) => call.from !== call.to && !hasFailed(call)),
+      ({ from, to, name }) => `${from} ${to} ${name}`,
+    ).values(),
+  ])
+  return new Set(series.filter(hasPeriod).flatMap(([first]) => [first!.from, first!.to]))
+}
+
+function hasPeriod(series: readonly Call[]): boolean {
+  const intervals = series
+    .slice(1)
+    .map(({ request }, index) => request.at - series[index]!.request.at)
+  return intervals.some((period, start) => {
+    const isEqual = (interval: number) => Math.abs(interval - period) <= periodTolerance * period
+    const equal = intervals.slice(start, start + periodCountMin).filter(isEqual)
+    return period >= periodMin && equal.length === periodCountMin
+  })
+}
+
 /** Names the first call that the run makes without its faults, and makes less often with them. */
-export function describeMissingCall({ calls, baseline, graph }: Analysis): string[] {
+export function describeMissingCall(analysis: Analysis): string[] {
+  const { calls, baseline, graph } = analysis
+  const periodic = findPeriodicNodes(analysis)
   const end = graph.steps.at(-1)!.event.at
   const getName = ({ to, name, variant }: Call) => `${to} ${name} ${variant}`
   const isWork = (call: Call) => isExchange(call) && !call.isHandshake && call.outcome !== 'empty'
@@ -53,6 +87,7 @@ export function describeMissingCall({ calls, baseline, graph }: Analysis): strin
   const missing = expected.find(
     (call) =>
       call.request.at >= faultTime &&
+      !periodic.has(call.to) &&
       (made.get(getName(call))?.length ?? 0) < expectedCounts.get(getName(call))! &&
       !texts.has(formatRequest(call)),
   )
@@ -70,13 +105,15 @@ export function describeMissingCall({ calls, baseline, graph }: Analysis): strin
 }
 
 /** Names the first call that the run repeats only with its faults, or that gets another reply. */
-export function describeChangedCall({ calls, baseline, graph }: Analysis): string[] {
+export function describeChangedCall(analysis: Analysis): string[] {
+  const { calls, baseline, graph } = analysis
+  const periodic = findPeriodicNodes(analysis)
   const faultTime = graph.steps.find(isFaultStep)?.event.at ?? Infinity
   const expected = groupBy(baseline.calls.filter(isExchange), identify)
   const counts = new Map<string, number>()
   const failed = groupBy(calls.filter(hasFailed), identify)
   const quote = (text: string) => truncateLine(text, requestLength)
-  for (const call of calls) {
+  for (const call of calls.filter(({ to }) => !periodic.has(to))) {
     const { from, to, name, request, reply, isHandshake, outcome, commands } = call
     const equalCalls = expected.get(identify(call))
     const usual = equalCalls?.[increment(counts, identify(call)) - 1]
