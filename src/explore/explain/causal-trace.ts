@@ -240,6 +240,9 @@ class Annotator implements Interceptor {
     while (this.simulation.step())
     const run = this.simulation.run()
     this.annotateUpTo(journal.length)
+    for (const describer of this.describers.values())
+      for (const [index, description] of describer?.listRevisions?.() ?? [])
+        this.descriptions.set(index, description)
 
     this.effects.recordHits(run.calls!)
     const entries = attributeScriptEntries(

@@ -11,6 +11,7 @@ export interface Action {
   readonly origin?: Origin | undefined
   readonly isTimer?: boolean
   readonly isSignal?: boolean
+  readonly isFileCall?: boolean
   /** Whether it opens a connection or sends data. */
   readonly isTraffic?: boolean
   /** For a statement that has found and changed nothing, its SQL without the parameters. */
@@ -30,6 +31,8 @@ export class EventNotes {
   causes: Action[] = []
   /** What the program did in response. */
   effects: Action[] = []
+  /** The asynchronous `fs` calls that it started. */
+  started: Action[] = []
   /** Whether the explanation must show the event even if it has no effects. */
   isNotable = false
   /** Whether something went wrong, such as a broken connection or a lost write. */
@@ -63,6 +66,7 @@ export class EventNotes {
   clear(): void {
     this.causes = []
     this.effects = []
+    this.started = []
     this.isNotable = false
     this.isAnomaly = false
     this.isRefusal = false

@@ -3,40 +3,33 @@ import type { Notice } from '../../simulator/node/event-describer.ts'
 import type { ContentChange, Inode, NameChange } from '../files/inode.ts'
 import type { IoSteps } from '../files/io-steps.ts'
 import { type Action, type EventNotes, type EventRef, formatAction } from './event-notes.ts'
+import { abridge } from './file-contents.ts'
 import {
   findFate,
   formatDurableContents,
   formatFileCall,
   formatFileResult,
   listTouchedPaths,
-  quotePath,
+  shortenPath,
 } from './file-text.ts'
-
-/** Of many changes that a crash lost, this many of the first and of the last are listed. */
-const LISTED_CHANGES_PER_END = 2
+import { WriteTracker, type WritingCall } from './write-tracker.ts'
 
 /** Calls that only manage descriptors, and are shown only if they fail or change the disk. */
 const DESCRIPTOR_CALLS = /^(open|close|fstat|realpath)$/
 
 const READING_CALLS = /^(access|l?stat|open(dir)?|read(File|dir|link)|realpath)$/
 
-/** Such calls are omitted: packages read their own files under `/app` as they load. */
-const isOnProjectFile = (call: string) => /^\w+\('(file:\/\/)?\/app\//.test(call)
-
-/** Calls that name an absolute path outside the working directory, where state is usually kept. */
-const isOnSystemFile = (call: string) => /^\w+\('(file:\/\/)?\//.test(call)
-
 /** Of the missing files that packages look for, this many of the last are named. */
 const NAMED_PROBES_MAX = 3
 
-interface RunningCall {
-  /** What its changes are attributed to. */
-  readonly action: Action
+interface RunningCall extends WritingCall {
   changeCount: number
   /** When its latest change takes effect. */
   changedAt?: Micros
   /** Describes its short write, if it had one. */
   shortWrite?: string
+  /** Whether the disk has only pretended to sync. */
+  isSyncIgnored?: boolean
 }
 
 /** A commit or an `fsyncSync`, which returns within its event although it ends later. */
@@ -56,6 +49,7 @@ interface DescribedStatement {
 
 /** Describes a node's `fs` calls, and what each crash did to their unsynced changes. */
 export class FileActivity {
+  readonly writes: WriteTracker
   private readonly notes: EventNotes
   private readonly getTime: () => Micros
   private readonly paths = new Map<unknown, unknown>()
@@ -65,10 +59,12 @@ export class FileActivity {
     object,
     { action: Action; at: Micros; event: EventRef }
   >()
-  /** The event that last changed each path, as `quotePath` formats it. */
+  /** The event that last changed each path, as `shortenPath` formats it. */
   private readonly lastWriters = new Map<string, EventRef>()
   /** The call that is executing a step, and the number of changes that it has made. */
   private running: RunningCall | null = null
+  /** The `fs` call that has made the latest step. */
+  private latest: RunningCall | null = null
   private blockingSyncs: BlockingCall[] = []
   /** The missing files that packages have looked for at any start, and when the first did. */
   private probes: { readonly at: Micros; readonly paths: Set<string> } | undefined
@@ -80,6 +76,7 @@ export class FileActivity {
   ) {
     this.notes = notes
     this.getTime = getTime
+    this.writes = new WriteTracker(notes)
   }
 
   /**
@@ -98,19 +95,20 @@ export class FileActivity {
       text: isSync ? text.replace('(', 'Sync(') : text,
       origin: this.notes.captureOrigin(),
     }
-    const call: RunningCall = { action, changeCount: 0 }
-    const touched = listTouchedPaths(name, args, this.paths)
+    const paths = listTouchedPaths(name, args, this.paths)
+    const call: RunningCall = { action, paths, changeCount: 0 }
+    this.writes.beginCall(name, call)
+    if (!isSync)
+      this.notes.started.push({ ...action, text: `starts ${name}('${paths.join("', '")}')` })
     const report = (outcome: string) => {
-      for (const path of touched) {
-        this.notes.dependOn(this.lastWriters.get(path))
-        if (call.changeCount > 0) this.lastWriters.set(path, this.notes.current)
-      }
-      const ended = { ...action, text: action.text + outcome }
+      this.linkToWriters(call)
+      const ended = { ...action, text: action.text + outcome, isFileCall: true }
+      this.writes.noteAction(call, ended, this.getTime())
       if (isSync) this.notes.addEffect(ended)
       else this.notes.addCause(ended)
     }
     const next = () => {
-      this.running = call
+      this.running = this.latest = call
       this.inProgress.delete(action)
       try {
         const changeCount = call.changeCount
@@ -125,20 +123,23 @@ export class FileActivity {
           this.blockingSyncs.push({ action, endsAt: this.getTime() })
         if (name === 'open') this.paths.set(step.value, args[0])
         const truncates = name === 'open' && /^w/.test(String(args[1]))
-        if (call.changeCount > 0 || !(DESCRIPTOR_CALLS.test(name) || isOnProjectFile(text)))
+        if (this.isRoutine(name, args, call)) {
+          if (call.changeCount > 0) this.linkToWriters(call)
+        } else
           report(
             (/^writev?$/.test(name) && call.shortWrite) ||
+              (call.isSyncIgnored && ' succeeds, but the disk syncs nothing') ||
               formatFileResult(name, args, step.value, this.getTime()) ||
               (truncates ? ' leaves the file empty' : isSync ? '' : ' completes'),
           )
+        this.writes.endCall(call)
         return step
       } catch (error) {
+        this.writes.noteDisturbance(call)
+        this.writes.endCall(call)
         const { code = error } = Object(error)
         const isProbe = isProbing && code === 'ENOENT' && READING_CALLS.test(name)
-        if (
-          !text.includes("'/app/node_modules/") &&
-          !(isProbe && this.foldProbe(text, touched[0]!))
-        )
+        if (!text.includes("'/app/node_modules/") && !(isProbe && this.foldProbe(paths[0]!)))
           report(`${call.shortWrite ? `${call.shortWrite}, and` : ''} fails with ${code}`)
         throw error
       } finally {
@@ -146,6 +147,27 @@ export class FileActivity {
       }
     }
     return { next } as IoSteps
+  }
+
+  /** Whether a call that has succeeded is left out of reports. */
+  private isRoutine(name: string, args: readonly unknown[], call: RunningCall): boolean {
+    // Such a call only makes sure that a directory exists, and so is no lock.
+    if (name === 'mkdir' && Object(args[1]).recursive)
+      return call.changeCount === 0 || this.getTime() === 0
+    if (call.changeCount > 0 || name.endsWith('sync')) return false
+    return DESCRIPTOR_CALLS.test(name) || this.isProjectFile(call.paths[0]!)
+  }
+
+  /** Packages read their own files under `/app` as they load, but a program may keep data there. */
+  private isProjectFile(path: string): boolean {
+    return path.startsWith('/app/') && !this.lastWriters.has(path)
+  }
+
+  private linkToWriters({ paths, changeCount }: RunningCall): void {
+    for (const path of paths) {
+      this.notes.dependOn(this.lastWriters.get(path))
+      if (changeCount > 0) this.lastWriters.set(path, this.notes.current)
+    }
   }
 
   /** Runs a statement of SQLite, and notes its outcome. */
@@ -160,7 +182,11 @@ export class FileActivity {
     const origin = this.notes.captureOrigin()
     // The line in the driver is the same for all statements.
     const action = { text, origin: origin?.site ? { ...origin, packageSite: undefined } : origin }
-    const call: RunningCall = { action: { ...action, text: writes ?? text }, changeCount: 0 }
+    const call: RunningCall = {
+      action: { ...action, text: writes ?? text },
+      paths: [],
+      changeCount: 0,
+    }
     const outerCall = this.running
     this.running = call
     let outcome: ReturnType<typeof describeResult> = { text: '' }
@@ -173,21 +199,22 @@ export class FileActivity {
       throw error
     } finally {
       this.running = outerCall
-      this.notes.dependOn(this.lastWriters.get(quotePath(path)))
+      this.notes.dependOn(this.lastWriters.get(shortenPath(path)))
       const idleSql = call.changeCount === 0 ? outcome.idleSql : undefined
       this.notes.addEffect({ ...action, text: text + outcome.text, idleSql })
       if (call.changeCount > 0) {
-        this.lastWriters.set(quotePath(path), this.notes.current)
+        this.lastWriters.set(shortenPath(path), this.notes.current)
         this.blockingSyncs.push({ action, committedAt: call.changedAt, endsAt: this.getTime() })
       }
     }
   }
 
-  noteExistenceCheck(path: unknown, exists: boolean, isProbing: boolean): void {
-    this.notes.dependOn(this.lastWriters.get(quotePath(path)))
-    const text = `existsSync(${quotePath(path)}) → ${exists}`
-    if (isOnProjectFile(text) || (isProbing && !exists && this.foldProbe(text, quotePath(path))))
-      return
+  noteExistenceCheck(file: unknown, exists: boolean, isProbing: boolean): void {
+    const path = shortenPath(file)
+    this.notes.dependOn(this.lastWriters.get(path))
+    if (this.isProjectFile(path) || (isProbing && !exists && this.foldProbe(path))) return
+    this.writes.noteAccess(path)
+    const text = `existsSync('${path}') → ${exists}`
     this.notes.addEffect({ text, origin: this.notes.captureOrigin() })
   }
 
@@ -202,19 +229,56 @@ export class FileActivity {
   }
 
   /** Returns false if the file may matter, because the node writes it or may keep state in it. */
-  private foldProbe(call: string, path: string): boolean {
-    if (!isOnSystemFile(call) || this.lastWriters.has(path)) return false
+  private foldProbe(path: string): boolean {
+    if (!path.startsWith('/') || this.lastWriters.has(path)) return false
     this.probes ??= { at: this.getTime(), paths: new Set() }
-    this.probes.paths.add(path)
+    this.probes.paths.add(`'${path}'`)
     return true
   }
 
   noteShortWrite(count: number, length: number): void {
     this.notes.isAnomaly = true
-    if (this.running !== null) this.running.shortWrite = ` stores only ${count} of ${length} bytes`
+    if (this.running === null) return
+    this.running.shortWrite = ` stores only ${count} of ${length} bytes`
+    this.writes.noteDisturbance(this.running)
   }
 
-  noteChange(change: ContentChange | NameChange, at: Micros): void {
+  /** Notes that a fault delays the next step, or the result, of the latest call. */
+  noteDelay(): void {
+    if (this.latest) this.writes.noteDisturbance(this.latest)
+  }
+
+  /** Notes that the running call has written to a file that is open for appending. */
+  noteAppend(): void {
+    if (this.running?.write) this.running.write.isAppend = true
+  }
+
+  noteSync(inode: Inode, isIgnored: boolean): void {
+    const call = this.fileCall
+    if (call === null) return
+    call.isSyncIgnored = isIgnored
+    if (isIgnored) this.writes.noteDisturbance(call)
+    else this.writes.noteSync(call, inode)
+  }
+
+  /** Call this before the change is applied. */
+  noteContentChange(inode: Inode, change: ContentChange, at: Micros): void {
+    this.noteChange(change, at)
+    if (this.fileCall) this.writes.noteContentChange(this.fileCall, inode, change)
+  }
+
+  /** Call this before the change is applied. */
+  noteNameChange(change: NameChange, at: Micros): void {
+    this.noteChange(change, at)
+    if (this.fileCall) this.writes.noteNameChange(this.fileCall, change)
+  }
+
+  /** The running call, unless it is a statement of SQLite. */
+  private get fileCall(): RunningCall | null {
+    return this.running === this.latest ? this.running : null
+  }
+
+  private noteChange(change: ContentChange | NameChange, at: Micros): void {
     if (this.running === null) return
     this.running.changeCount++
     this.running.changedAt = at
@@ -254,7 +318,7 @@ export class FileActivity {
       this.notes.addEffect({ text: formatDurableContents(file.path, file.inode) })
   }
 
-  /** Says which calls a crash has hit, and forgets them and the open descriptors. */
+  /** Says which calls a crash has hit. */
   takeInterrupted(now: Micros): string[] {
     const calls = this.listInProgress().map((call) => `interrupts ${call}`)
     const blocked = this.blockingSyncs.find(({ endsAt }) => endsAt > now)
@@ -266,9 +330,14 @@ export class FileActivity {
       calls.push(`${verb} ${formatAction(blocked.action)}, so nothing after that call took effect`)
     }
     this.blockingSyncs = []
+    this.writes.noteCrash(now)
+    return calls
+  }
+
+  forgetProcess(): void {
+    this.writes.endProcess()
     this.inProgress.clear()
     this.paths.clear()
-    return calls
   }
 
   listInProgress(): string[] {
@@ -278,8 +347,8 @@ export class FileActivity {
   /** Records the crash as the last event that changed the path, so later reads depend on it. */
   private noteLossAt(path: string): void {
     this.notes.isAnomaly = true
-    this.notes.dependOn(this.lastWriters.get(quotePath(path)))
-    this.lastWriters.set(quotePath(path), this.notes.current)
+    this.notes.dependOn(this.lastWriters.get(shortenPath(path)))
+    this.lastWriters.set(shortenPath(path), this.notes.current)
   }
 
   private formatChange(change: object): string {
@@ -290,8 +359,6 @@ export class FileActivity {
   }
 
   private addAbridged(lines: string[]): void {
-    const omitted = lines.length - 2 * LISTED_CHANGES_PER_END
-    if (omitted > 1) lines.splice(LISTED_CHANGES_PER_END, omitted, `… ${omitted} more changes`)
-    for (const text of lines) this.notes.addEffect({ text })
+    for (const text of abridge(lines, 'changes')) this.notes.addEffect({ text })
   }
 }

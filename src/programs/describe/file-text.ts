@@ -1,33 +1,38 @@
 // Formats `fs` calls, and the changes that a crash lost.
 
 import { sum } from '../../simulator/data/collections.ts'
+import { isObject } from '../../simulator/data/kind.ts'
 import { epoch } from '../../simulator/kernel/epoch.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
-import { quoteBytes } from '../../simulator/trace/packet-text.ts'
 import type { ContentChange, Inode } from '../files/inode.ts'
-import { toLatin1 } from '../sockets/packets.ts'
-
-/** File data is shown up to this many bytes. */
-const DATA_LENGTH_MAX = 40
+import { toBuffer } from '../sockets/packets.ts'
+import { formatContents, INSPECTED_SIZE_MAX } from './file-contents.ts'
 
 const TWO_PATH_CALLS = /^(rename|copyFile|cp|link|symlink)$/
-const DATA_CALLS = /^(write|writeFile|appendFile)$/
+const DATA_CALLS = /^(writev?|writeFile|appendFile)$/
 
-const quoteData = (data: string | ArrayBufferView) => quoteBytes(toLatin1(data), DATA_LENGTH_MAX)
-
-/** Shortens a path below the initial working directory. */
-export function quotePath(path: unknown): string {
-  return `'${String(path).replace(/^((file:\/\/)?\/data|\.)\/(?=.)/, '')}'`
+function quoteData(data: string | ArrayBufferView): string {
+  const bytes = toBuffer(data)
+  return bytes.length > INSPECTED_SIZE_MAX
+    ? `<${bytes.length} bytes>`
+    : formatContents(bytes.toString('latin1'))
 }
 
-/** Returns the quoted paths among the arguments of {@link formatFileCall}. */
+/** Shortens a path below the initial working directory. */
+export function shortenPath(path: unknown): string {
+  return String(path)
+    .replace(/^file:\/\//, '')
+    .replace(/^(\/data|\.)\/(?=.)/, '')
+}
+
+/** Returns the shortened paths among the arguments of {@link formatFileCall}. */
 export function listTouchedPaths(
   name: string,
   [file, second]: readonly unknown[],
   paths: ReadonlyMap<unknown, unknown>,
 ): string[] {
   const first = paths.get(Object(file).fd ?? file) ?? file
-  return (TWO_PATH_CALLS.test(name) ? [first, second] : [first]).map(quotePath)
+  return (TWO_PATH_CALLS.test(name) ? [first, second] : [first]).map(shortenPath)
 }
 
 /**
@@ -40,14 +45,33 @@ export function formatFileCall(
   paths: ReadonlyMap<unknown, unknown>,
 ): string {
   const [, second] = args
-  const shown = listTouchedPaths(name, args, paths)
+  const shown = listTouchedPaths(name, args, paths).map((path) => `'${path}'`)
   if (name === 'open' && typeof second === 'string') shown.push(`'${second}'`)
   else if (name.endsWith('truncate')) shown.push(`${second ?? 0}`)
-  else if (DATA_CALLS.test(name) && (typeof second === 'string' || ArrayBuffer.isView(second)))
-    shown.push(quoteData(second))
-  const position = name === 'write' && typeof second === 'string' ? args[2] : args[4]
+  else if (DATA_CALLS.test(name)) shown.push(...listWrittenData(args).map(quoteData))
+  const hasRange = name !== 'writev' && (name !== 'write' || typeof second !== 'string')
+  const position = hasRange ? readRange(args).position : args[2]
   if (typeof position === 'number' && position >= 0) shown.push(`at ${position}`)
   return `${name}(${shown.join(', ')})`
+}
+
+/** Reads the arguments that follow the buffer of `read` or `write`. */
+function readRange([, , offset, length, position]: readonly unknown[]): Record<
+  string,
+  number | undefined
+> {
+  const given = isObject(offset) ? offset : { offset, length, position }
+  return Object.fromEntries(Object.entries(given).filter(([, value]) => typeof value === 'number'))
+}
+
+/** Returns nothing for invalid data, which the call itself rejects. */
+function listWrittenData(args: readonly unknown[]): (string | Buffer)[] {
+  const [, data] = args
+  if (typeof data === 'string') return [data]
+  if (Array.isArray(data) && data.every(ArrayBuffer.isView))
+    return [Buffer.concat(data.map((view) => toBuffer(view)))]
+  const { offset, length } = readRange(args)
+  return ArrayBuffer.isView(data) ? [toBuffer(data).subarray(offset).subarray(0, length)] : []
 }
 
 /**
@@ -63,7 +87,7 @@ export function formatFileResult(
   if (name === 'readFile') return ` → ${quoteData(result as Buffer)}`
   if (name === 'readdir') return ` → [${(result as unknown[]).slice(0, 8).map(getName).join(', ')}]`
   if (name === 'read' && args[1] instanceof Uint8Array) {
-    const offset = typeof args[2] === 'number' ? args[2] : 0
+    const { offset = 0 } = readRange(args)
     return ` → ${quoteData(args[1].subarray(offset, offset + Number(result)))}`
   }
   if (!/^[fl]?stat$/.test(name)) return ''
@@ -97,9 +121,5 @@ export function findFate(
 /** Formats the contents of a file after a crash. */
 export function formatDurableContents(path: string, { durableContents }: Inode): string {
   const { bytes } = durableContents
-  if (bytes.length === 0) return `${quotePath(path)} is now empty`
-  if (bytes.length <= DATA_LENGTH_MAX) return `${quotePath(path)} now holds ${quoteData(bytes)}`
-  const tail = bytes.subarray(-DATA_LENGTH_MAX / 2)
-  const ending = tail.at(-1) === 0 ? '' : `, ending in ${quoteData(tail)}`
-  return `${quotePath(path)} now has ${bytes.length} bytes${ending}`
+  return `'${shortenPath(path)}' ${bytes.length === 0 ? 'is now empty' : `now holds ${quoteData(bytes)}`}`
 }

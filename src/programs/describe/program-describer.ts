@@ -23,7 +23,7 @@ import {
 } from './async-calls.ts'
 import { formatCallSite } from './call-sites.ts'
 import { locateRequests } from './connection-log.ts'
-import { EventNotes, type EventRef, formatAction } from './event-notes.ts'
+import { type Action, EventNotes, type EventRef, formatAction } from './event-notes.ts'
 import { FakeActivity } from './fake-activity.ts'
 import { FileActivity } from './file-activity.ts'
 import { IdlePolls } from './idle-polls.ts'
@@ -35,6 +35,13 @@ export interface TimerTracker {
   noteSet(): void
   noteCancelled(): void
   noteFired(earliness: Micros): void
+}
+
+interface FileEvent {
+  readonly index: number
+  readonly description: EventDescription
+  readonly cause: Action | undefined
+  readonly actions: readonly Action[]
 }
 
 const describers = new WeakMap<object, ProgramDescriber>()
@@ -66,6 +73,8 @@ export class ProgramDescriber implements EventDescriber {
   /** One for each process. */
   private readonly timers: TimerActivity[] = []
   private readonly polls = new IdlePolls()
+  /** The events with `fs` calls, which are summarized after the run. */
+  private readonly fileEvents: FileEvent[] = []
   private isRunning = false
 
   constructor(instance: NodeInstance) {
@@ -138,12 +147,18 @@ export class ProgramDescriber implements EventDescriber {
     detail,
   }: Parameters<EventDescriber['describe']>[0]): EventDescription {
     if (kind === 'lost') return this.describeLoss(Object(detail).message, peer)
-    if (kind === 'crash') for (const text of this.forgetProcess()) this.notes.addEffect({ text })
-    const { causes, effects, isNotable, isAnomaly, isRefusal, current } = this.notes
+    if (kind === 'crash') {
+      for (const text of this.files.takeInterrupted(at)) this.notes.addEffect({ text })
+      this.forgetProcess()
+    }
+    this.files.writes.endEvent(at)
+    const { causes, effects, started, isNotable, isAnomaly, isRefusal, current } = this.notes
     const isLifecycle = kind === 'boot' || kind === 'crash'
     const cause = isLifecycle ? undefined : causes.shift()
     const origin = cause?.origin ?? this.probeOrigin
-    const isIdlePoll = this.polls.fold(cause, [...causes, ...effects], at)
+    if (cause?.isTimer) effects.push(...started)
+    const actions = [...causes, ...effects]
+    const isIdlePoll = this.polls.fold(cause, actions, at)
     const isRoutine =
       isIdlePoll ||
       (!isLifecycle && !isNotable && effects.length === 0 && isRuntimeEvent(kind, detail))
@@ -156,12 +171,10 @@ export class ProgramDescriber implements EventDescriber {
     this.probeOrigin = undefined
     const fallback = detail === 'restart' ? 'is restarted by its supervisor' : 'continues'
     const text = cause?.text ?? (kind === 'timeout' ? fallback : undefined)
-    const site = origin?.site ?? origin?.packageSite
-    return {
+    const description = {
       ...(text && { text: this.formatTrigger(text, cause?.origin), label: toLabel(text) }),
-      ...(site && { source: formatCallSite(site) }),
-      effects: [...causes, ...effects].map(formatAction),
-      localEffects: [...causes, ...effects].filter(({ isTraffic }) => !isTraffic).map(formatAction),
+      ...describeSource(origin),
+      ...describeEffects(actions),
       isRoutine,
       isIo: cause !== undefined && cause.isTimer !== true,
       isSignal: cause?.isSignal === true,
@@ -170,6 +183,25 @@ export class ProgramDescriber implements EventDescriber {
       dependsOn,
       isUnresolved: () => this.listUnresolvedEvents().includes(current),
     }
+    if ([cause, ...actions].some((action) => action?.isFileCall))
+      this.fileEvents.push({ index, description, cause, actions })
+    return description
+  }
+
+  listRevisions(): [number, EventDescription][] {
+    return this.fileEvents.map((event) => [event.index, this.summarizeWrites(event)])
+  }
+
+  private summarizeWrites({ description, cause, actions }: FileEvent): EventDescription {
+    const { writes } = this.files
+    const effects = writes.summarize(actions)
+    const revised = { ...description, ...describeEffects(effects) }
+    if (!cause?.isFileCall) return revised
+    const [summary] = writes.summarize([cause])
+    // The event keeps its text, which is printed if it has a log line or changes the state.
+    if (summary === undefined) return { ...revised, isRoutine: effects.length === 0 }
+    const { text, origin } = summary
+    return { ...revised, text: this.formatTrigger(text, origin), ...describeSource(origin) }
   }
 
   describeDeliveryAt(recipient: string, message: unknown): EventDescription | undefined {
@@ -239,12 +271,11 @@ export class ProgramDescriber implements EventDescriber {
     return `${subject} ${text}${origin?.site && origin.packageSite ? ` via ${formatCallSite(origin.packageSite)}` : ''}`
   }
 
-  /** Says which `fs` calls the end of the process has hit. */
-  private forgetProcess(): string[] {
+  private forgetProcess(): void {
     this.isRunning = false
     this.sockets.clear()
     this.polls.reset()
-    return this.files.takeInterrupted(this.instance.environment.now)
+    this.files.forgetProcess()
   }
 
   private describeLoss(packet: Packet | null, peer: string | null): EventDescription {
@@ -254,6 +285,18 @@ export class ProgramDescriber implements EventDescriber {
       return { text: `${id} never gets ${formatData(packet.bytes)} from ${peer}` }
     if (packet.type === 'SYN') return { text: `${id} never gets a connection from ${peer}` }
     return { isRoutine: true }
+  }
+}
+
+function describeSource(origin: Origin | undefined): EventDescription {
+  const site = origin?.site ?? origin?.packageSite
+  return site ? { source: formatCallSite(site) } : {}
+}
+
+function describeEffects(actions: readonly Action[]): EventDescription {
+  return {
+    effects: actions.map(formatAction),
+    localEffects: actions.filter(({ isTraffic }) => !isTraffic).map(formatAction),
   }
 }
 

@@ -72,6 +72,7 @@ export class FileCall {
       this.deliver(this.request, latency, run)
     } else if (calls !== null && isWrite) {
       const work = startLocalWork(owner.host, { name: `${name} data`, subject }, run)
+      if (work.delay > 0) owner.describer?.files.noteDelay()
       owner.scheduleRequest('disk', latency + work.delay, work.finish)
     } else owner.scheduleRequest('disk', latency, run)
   }
@@ -87,6 +88,7 @@ export class FileCall {
   }
 
   private deliver(transfer: LocalTransfer, latency: Micros, run: () => void): void {
+    if (transfer.delay > 0) this.owner.describer?.files.noteDelay()
     this.owner.scheduleRequest('disk', latency + transfer.delay, () => {
       transfer.markDelivered()
       run()

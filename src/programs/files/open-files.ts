@@ -1,6 +1,6 @@
 import { constants } from 'node:fs'
 import { posix } from 'node:path'
-import { type EmulatedProcess, perProcess } from '../emulated-process.ts'
+import { currentProcess, type EmulatedProcess, perProcess } from '../emulated-process.ts'
 import { createCodedError, createFileError, createInvalidArgTypeError } from '../system-error.ts'
 import { type Entry, Inode } from './inode.ts'
 import type { Volume } from './volume.ts'
@@ -169,6 +169,7 @@ class OpenFiles {
     const file = this.getOpenFile(fd, 'read')
     if (file.flags & O_WRONLY) throw createFileError('EBADF', 'read')
     if (file.inode.kind === 'directory') throw createFileError('EISDIR', 'read')
+    currentProcess().describer?.files.writes.noteRead(file.inode)
     const bytes = this.volume.read(file.inode, position < 0 ? file.position : position, length)
     if (position < 0) file.position += bytes.length
     return bytes
@@ -182,6 +183,7 @@ class OpenFiles {
     if (inode === this.nullDevice) return { count: bytes.length, needsSync: false }
     const offset = flags & O_APPEND ? inode.contents.size : position < 0 ? file.position : position
     const count = this.volume.write(inode, offset, bytes)
+    if (flags & O_APPEND) currentProcess().describer?.files.noteAppend()
     if (position < 0) file.position = offset + count
     return { count, needsSync: (flags & (O_SYNC | O_DSYNC)) !== 0 }
   }

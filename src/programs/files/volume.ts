@@ -116,6 +116,9 @@ export class Volume {
 
   /** Adds or removes directory entries. The update is atomic with respect to crashes. */
   updateEntries(...entries: Entry[]): void {
+    const change = { entries }
+    // The describer collects I/O for failure reports, and is `null` in an ordinary run.
+    currentProcess().describer?.files.noteNameChange(change, this.time)
     for (const entry of entries) {
       const { directory, name, inode } = entry
       const previous = directory.entries.get(name)
@@ -125,10 +128,7 @@ export class Volume {
       putEntry(directory.entries, entry)
       for (const watcher of this.watchers) watcher.onEntryChange(entry, previous)
     }
-    const change = { entries }
     this.journal.add(this.host.environment.now, this.time, change)
-    // The describer collects I/O for failure reports, and is `null` in an ordinary run.
-    currentProcess().describer?.files.noteChange(change, this.time)
   }
 
   /** Returns a view of part of a file. */
@@ -197,7 +197,9 @@ export class Volume {
       throw createFileError('EIO', 'fsync')
     }
     // 'fsync-lies': the fsync reports success without making anything durable.
-    if (this.recordFaultIfActive('fsync-lies')) return
+    const isIgnored = this.recordFaultIfActive('fsync-lies')
+    currentProcess().describer?.files.noteSync(inode, isIgnored)
+    if (isIgnored) return
     unsynced.sync(startedAt, this.time)
     if (!this.recordFaultIfActive('lost-names')) this.journal.sync(startedAt, this.time)
     else if (inode.kind === 'directory')
@@ -265,13 +267,13 @@ export class Volume {
 
   /** Makes a change even if the disk is full. */
   changeContents(inode: Inode, change: ContentChange): void {
+    currentProcess().describer?.files.noteContentChange(inode, change, this.time)
     inode.contents.apply(change)
     inode.isProjectCopy = false
     this.hasWrites = true
     for (const watcher of this.watchers) watcher.onContentChange(inode)
     inode.modifiedAt = now()
     inode.unsynced.add(this.host.environment.now, this.time, change)
-    currentProcess().describer?.files.noteChange(change, this.time)
   }
 
   private crashDirectories(losesUnsynced: boolean): void {

@@ -20,6 +20,8 @@ export interface EventDescriber {
   }): EventDescription
   /** @internal For a run that is not recorded: the `changes` of the event that has just ended. */
   listLatestChanges?(): readonly Change[]
+  /** @internal After the run: the descriptions that later events have changed, by event index. */
+  listRevisions?(): readonly (readonly [number, EventDescription])[]
   /** Describes the delivery of one of this node's messages to a node that has no describer. */
   describeDeliveryAt?(recipient: string, message: unknown): EventDescription | undefined
   /** Lists what the node is waiting for, such as `await fetch(…) at client.js:12`. */

@@ -82,15 +82,18 @@ export function formatRefusal(packet: Packet | null, node: string): string | nul
 export function quoteBytes(bytes: string, lengthMax: number): string {
   const isJson = /^[{[].*[}\]]$/s.test(bytes)
   const compact = isJson ? bytes.replace(/\n\s*/g, '') : bytes
-  const text = compact
-    .slice(0, utf8LengthMax * (lengthMax + 1))
-    .replace(notPrintableAscii, (match) =>
-      match.length > 1 ? decodeUtf8(match) : (escapes[match] ?? `\\x${toHex(match)}`),
-    )
+  const text = escapeBytes(compact.slice(0, utf8LengthMax * (lengthMax + 1)))
   const isComplete = text.length <= lengthMax
   const shown = isComplete ? text : `${text.slice(0, lengthMax)}…`
   const quoted = isJson ? shown : `'${shown}'`
   return isComplete ? quoted : `${quoted} (${bytes.length} bytes)`
+}
+
+/** Decodes UTF-8, and escapes the other bytes that cannot be printed. */
+export function escapeBytes(bytes: string): string {
+  return bytes.replace(notPrintableAscii, (match) =>
+    match.length > 1 ? decodeUtf8(match) : (escapes[match] ?? `\\x${toHex(match)}`),
+  )
 }
 
 function decodeUtf8(bytes: string): string {

@@ -1,0 +1,156 @@
+// Formats the contents of files and their changes, without credentials. JSON is printed as values,
+// whether it is a whole file or a line of a log. All `bytes` here have one character per byte.
+
+import { splitStringChange } from '../../explore/explain/timeline/value-text.ts'
+import type { Change } from '../../simulator/data/change.ts'
+import { groupBy } from '../../simulator/data/collections.ts'
+import { abbreviateIfLong } from '../../simulator/trace/abbreviate.ts'
+import { hideChangedCredentials, hideCredentials } from '../../simulator/trace/credentials.ts'
+import { escapeBytes } from '../../simulator/trace/packet-text.ts'
+import {
+  detailedStyle,
+  formatChange,
+  formatPath,
+  listStateChanges,
+} from '../../simulator/trace/state-changes.ts'
+
+/** Larger data is neither parsed nor compared, and is printed as its size. In bytes. */
+export const INSPECTED_SIZE_MAX = 1 << 20
+
+/** In characters. */
+const VALUE_LENGTH = 140
+const LISTED_ITEMS_PER_END = 2
+const LISTED_FIELDS_PER_END = 4
+
+/** `JSON.parse` would round such an integer. */
+const LONG_INTEGER = /[:,[]\s*-?\d{16,}\s*[,}\]]/
+/** Such as `password=abc`, or `"password": "ab` in JSON that is cut short. */
+const NAMED_VALUE =
+  /\b([\w-]{1,64})("? ?[:=] ?)(?:"((?:[^"\\\n]|\\.){1,4096})|(?!(?<= )[\w-]+=[^\s=])([^\s"<,&{[]+))/g
+const BINARY_BYTE = /[^\t\n\r -\xff]/
+
+/** Replaces the middle of a long list by a count. */
+export function abridge<Item>(
+  items: readonly Item[],
+  noun: string,
+  format: (item: Item) => string = String,
+  countPerEnd = LISTED_ITEMS_PER_END,
+): string[] {
+  const omitted = items.length - 2 * countPerEnd
+  if (omitted <= 1) return items.map(format)
+  return [
+    ...items.slice(0, countPerEnd).map(format),
+    `… ${omitted} more ${noun}`,
+    ...items.slice(-countPerEnd).map(format),
+  ]
+}
+
+/** Formats a whole file, or the data of one call. */
+export function formatContents(bytes: string): string {
+  const value = parseJson(bytes)
+  return value === undefined ? formatLines(bytes) : formatValue(hideCredentials(value))
+}
+
+/** Formats a part of a log. A line without its line break is quoted, even if it is JSON. */
+export function formatLines(bytes: string): string {
+  if (bytes.length > INSPECTED_SIZE_MAX) return `<${bytes.length} bytes>`
+  const lines = bytes.split(/(?<=\n)/)
+  if (parseJson(lines[0]!) === undefined) return quoteText(bytes)
+  const formatLine = (line: string) => {
+    const value = line.endsWith('\n') ? parseJson(line) : undefined
+    return value === undefined ? quoteText(line) : formatValue(hideCredentials(value))
+  }
+  return abridge(lines, 'lines', formatLine).join(', ')
+}
+
+/**
+ * Formats how a file has changed: by fields if it is JSON, and otherwise by lines or bytes.
+ * @param offset where `before` and `after` start in the file; both reach to its end
+ */
+export function formatDifference(before: string, after: string, offset: number): string {
+  if (before === after) return 'unchanged'
+  if (after === '' && offset === 0) return `${formatContents(before)} → empty`
+  const [from, to] = offset === 0 ? [parseJson(before), parseJson(after)] : []
+  if (from !== undefined && to !== undefined) return formatFields(listStateChanges(from, to))
+  const { prefix, suffix } = measureCommonEnds(before, after)
+  const removed = before.slice(prefix, before.length - suffix)
+  const added = after.slice(prefix, after.length - suffix)
+  const position = `at byte ${offset + prefix}`
+  if (removed === '') return `+ ${formatLines(added)}${suffix > 0 ? ` ${position}` : ''}`
+  if (added === '') return `- ${formatLines(removed)} ${suffix > 0 ? position : 'at the end'}`
+  const [old, current] = [formatLines(removed), formatLines(added)]
+  if (old === current)
+    return `${current}, changed from byte ${offset + countEqualBytes(before, after)}`
+  return `${old} → ${current}${offset + prefix + suffix > 0 ? ` ${position}` : ''}`
+}
+
+/** Each top-level field is abridged by itself, so that a long list hides no other change. */
+function formatFields(changes: readonly Change[]): string {
+  if (changes.length === 0) return 'the same values'
+  const fields = [...groupBy(changes, ({ path }) => path[0]).values()]
+  const formatField = (group: Change[]) => abridge(group, 'changes', formatFieldChange).join(', ')
+  return abridge(fields, 'fields', formatField, LISTED_FIELDS_PER_END).join(', ')
+}
+
+function formatFieldChange(change: Change): string {
+  const texts = splitStringChange(hideChangedCredentials(change)).map((part) =>
+    part.kind === 'set' && part.before === undefined
+      ? `${formatPath(part.path)} = ${formatValue(part.after)}`
+      : formatChange(part, { ...detailedStyle, format: formatValue }),
+  )
+  // A list that is the whole file has no path.
+  return texts.join(', ').replace(/^:? /, '')
+}
+
+/** The ends cut no line, nor any text in binary data, which could part a credential from its name. */
+function measureCommonEnds(before: string, after: string): { prefix: number; suffix: number } {
+  const separator = BINARY_BYTE.test(before) || BINARY_BYTE.test(after) ? BINARY_BYTE : /\n/
+  const isBoundary = (bytes: string, at: number) => at === 0 || separator.test(bytes[at - 1]!)
+  let prefix = countEqualBytes(before, after)
+  while (!isBoundary(before, prefix)) prefix--
+  const suffixMax = Math.min(before.length, after.length) - prefix
+  let suffix = 0
+  while (suffix < suffixMax && before.at(-1 - suffix) === after.at(-1 - suffix)) suffix++
+  const hasWholeSuffix = (bytes: string) => isBoundary(bytes, bytes.length - suffix)
+  while (suffix > 0 && !(hasWholeSuffix(before) && hasWholeSuffix(after))) suffix--
+  return { prefix, suffix }
+}
+
+function countEqualBytes(before: string, after: string): number {
+  let count = 0
+  while (count < before.length && before[count] === after[count]) count++
+  return count
+}
+
+/** Returns `undefined` unless the bytes are an object or array that can be printed exactly. */
+function parseJson(bytes: string): unknown {
+  if (bytes.length > INSPECTED_SIZE_MAX || !/^\s*[{[]/.test(bytes) || LONG_INTEGER.test(bytes))
+    return undefined
+  try {
+    return JSON.parse(Buffer.from(bytes, 'latin1').toString())
+  } catch {
+    return undefined
+  }
+}
+
+function formatValue(value: unknown): string {
+  return abbreviateIfLong(value, VALUE_LENGTH)
+}
+
+/** Long text keeps both ends, because a torn write shows at the end. */
+function quoteText(bytes: string): string {
+  const text = hideNamedValues(hideCredentials(bytes) as string)
+  // The escape of a binary byte takes four characters.
+  const length = BINARY_BYTE.test(text) ? VALUE_LENGTH / 2 : VALUE_LENGTH
+  if (text.length <= length) return `'${escapeBytes(text)}'`
+  const ends = [text.slice(0, length / 2), text.slice(-length / 2)]
+  return `'${ends.map(escapeBytes).join('…')}' (${bytes.length} bytes)`
+}
+
+function hideNamedValues(text: string): string {
+  return text.replace(NAMED_VALUE, (_, name, separator, quoted, bare) =>
+    quoted === undefined
+      ? `${name}${separator}${hideCredentials(bare, [name])}`
+      : `${name}${separator}"${hideCredentials(quoted, ['settings', name])}`,
+  )
+}
