@@ -105,6 +105,13 @@ test('a second error hits the fallback of a synchronous call', () => {
   return expect(check(code, { faults: [diskErrors] })).rejects.toThrow(/into `fs.copyFileSync` #1/)
 })
 
+test('a report has a disk error before the call that it fails', () => {
+  const code = `setTimeout(() => { try { fs.unlinkSync('a') } catch { setTimeout(process.exit, 5, 1) } }, 5)`
+  return expect(check(code, { faults: [diskErrors] })).rejects.toThrow(
+    /the disk returns EIO.*fails\s+with\s+EIO/s,
+  )
+})
+
 test('the rest of a short write can be refused', () => {
   const code = `fs.createWriteStream('b').end('new.').on('error', () => {
     if (fs.statSync('b', { throwIfNoEntry: false })?.size) throw new Error('A part is left.')

@@ -60,7 +60,10 @@ export function addFaultRows(
     else if (fault !== undefined) added.push({ ...createRow(step, analysis), ...rank })
   }
   // The calls of one packet have the same time and event, so only this order tells them apart.
-  return [...rows.map((row) => promoted.get(row) ?? row), ...added]
+  // Likewise, a disk error precedes the step in which its call fails.
+  const ranked = rows.map((row) => promoted.get(row) ?? row)
+  const isMoved = ({ event, steps }: Row) => event !== steps[0]!.event.index
+  return [...added.filter(isMoved), ...ranked, ...added.filter((row) => !isMoved(row))]
 }
 
 function triggersFault({ event: { index, at } }: Step, { byEvent }: StepGraph): boolean {
@@ -76,11 +79,14 @@ function isTargetOf(fault: Fault, { call, steps }: Row): boolean {
 function createRow(step: Step, { graph, localCalls }: Analysis): Omit<Row, 'distance' | 'shape'> {
   const { index, at, detail } = step.event
   const fault = detail as Fault
+  // A blocking call has failed before the event of its fault.
+  const failed = localCalls.find(({ isBlocking, request }) => isBlocking && request.hitBy === fault)
+  const caller = graph.byEvent.get(failed?.request.sentIn ?? -1)?.event
   return {
     kind: 'fault',
-    event: index,
-    at,
-    node: 'node' in fault ? fault.node : null,
+    event: caller?.index ?? index,
+    at: caller?.at ?? at,
+    node: 'node' in fault ? fault.node : (caller?.node ?? null),
     source: null,
     isFault: true,
     standsForFault: !isRecovery(fault),
