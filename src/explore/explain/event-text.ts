@@ -145,12 +145,15 @@ export function formatRoundedTime(time: Micros): string {
 /** Breaks a line into lines of at most `width` characters: between fields, or else at spaces. */
 export function wrapLine(text: string, width: number): string[] {
   const lines: string[] = []
+  const separators = /[{→]/.test(text) ? ['; ', '} → ', ', '] : []
   let rest = text
   while (rest.length > width) {
     // A time stays with its unit.
     const start = rest.slice(0, width + 5).replace(/(?<=\d) (?=(?:µs|ms|s)\b)/g, '_')
-    const fieldEnd = /[{→]/.test(text) ? start.lastIndexOf(', ', width - 1) + 1 : 0
-    const ends = [fieldEnd, start.lastIndexOf(' ', width)]
+    const ends = [
+      ...separators.map((mark) => start.lastIndexOf(mark, width - 1) + 1),
+      start.lastIndexOf(' ', width),
+    ]
     const end = ends.find((index) => index > Math.max(0, width - wordLengthMax)) ?? width
     lines.push(rest.slice(0, end))
     rest = rest.slice(end).trimStart()

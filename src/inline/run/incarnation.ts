@@ -1,5 +1,6 @@
 import { AsyncResource } from 'node:async_hooks'
 import { promiseHooks } from 'node:v8'
+import { formatFiredTimer } from '../../programs/describe/timer-text.ts'
 import { ContinuationCounter } from '../../programs/loop/continuation-counter.ts'
 import { startLocalWork } from '../../programs/loop/local-work.ts'
 import { WakeUps } from '../../programs/loop/wake-ups.ts'
@@ -250,7 +251,7 @@ export class Incarnation implements Owner {
     this.describer?.noteTimer(
       name === 'socket'
         ? `${this.name} handles a socket event`
-        : `${this.name}: ${name}(${formatTime(timer.delay)}) fires`,
+        : `${this.name}: ${formatFiredTimer(name, formatTime(timer.delay), timer.userCallback)}`,
       timer.origin,
     )
     this.describer?.noteSleepEnd(name, timer.origin)

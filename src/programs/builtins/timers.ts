@@ -55,6 +55,7 @@ export class Timeout extends TimerHandle {
     this.#tracker = currentProcess().describer?.trackTimer(
       repeats ? 'setInterval' : 'setTimeout',
       this.#delay,
+      callback,
     )
     this.refresh()
   }

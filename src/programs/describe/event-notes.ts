@@ -9,6 +9,8 @@ export interface EventRef {
 export interface Action {
   readonly text: string
   readonly origin?: Origin | undefined
+  /** Its kind, if `text` does not start with that. */
+  readonly label?: string
   readonly isTimer?: boolean
   readonly isSignal?: boolean
   readonly isFileCall?: boolean

@@ -13,7 +13,7 @@ export class IdlePolls {
   fold(cause: Action | undefined, effects: readonly Action[], at: Micros): boolean {
     if (effects.some(({ idleSql }) => idleSql === undefined)) this.reset()
     else if (cause?.isTimer && effects.length > 0) {
-      const timer = formatAction({ ...cause, text: cause.text.replace(/ fires.*/, '') })
+      const timer = formatAction({ ...cause, text: cause.text.replace(/(?: fires|,).*/, '') })
       const key = [timer, ...effects.map(({ idleSql }) => idleSql)].join('\n')
       if (this.shown.has(key)) {
         this.notices.push({ at, text: `${timer} repeats its statements, without a result` })

@@ -29,6 +29,7 @@ import { FileActivity } from './file-activity.ts'
 import { IdlePolls } from './idle-polls.ts'
 import { describeSocketTimeout, formatData, SocketActivity } from './socket-activity.ts'
 import { TimerActivity, type TimerEnding } from './timer-activity.ts'
+import { formatFiredTimer } from './timer-text.ts'
 
 /** Receives the events of one `Timeout`. */
 export interface TimerTracker {
@@ -105,7 +106,7 @@ export class ProgramDescriber implements EventDescriber {
   }
 
   /** Follows the timer that the running code creates. */
-  trackTimer(name: string, delay: Micros): TimerTracker {
+  trackTimer(name: string, delay: Micros, callback: object): TimerTracker {
     const origin = this.notes.captureOrigin()
     const site = origin?.packageSite ?? origin?.site
     let end: TimerEnding | undefined
@@ -117,9 +118,10 @@ export class ProgramDescriber implements EventDescriber {
       noteCancelled: () => end?.('cancelled'),
       noteFired: (earliness) => {
         end?.('fired')
-        const early = earliness > 0 ? ` ${formatTime(earliness)} early` : ''
+        const early = earliness > 0 ? `, ${formatTime(earliness)} early` : ''
         this.notes.addCause({
-          text: `${name}(${delay / 1_000} ms) fires${early}`,
+          text: formatFiredTimer(name, `${delay / 1_000} ms`, callback) + early,
+          label: name,
           origin,
           isTimer: true,
         })
@@ -172,7 +174,10 @@ export class ProgramDescriber implements EventDescriber {
     const fallback = detail === 'restart' ? 'is restarted by its supervisor' : 'continues'
     const text = cause?.text ?? (kind === 'timeout' ? fallback : undefined)
     const description = {
-      ...(text && { text: this.formatTrigger(text, cause?.origin), label: toLabel(text) }),
+      ...(text && {
+        text: this.formatTrigger(text, cause?.origin),
+        label: cause?.label ?? toLabel(text),
+      }),
       ...describeSource(origin),
       ...describeEffects(actions),
       isRoutine,
@@ -267,7 +272,7 @@ export class ProgramDescriber implements EventDescriber {
   /** Formats a cause with its subject: `n1 [worker#2]: mkdir('a') completes via mkdirp/index.js:9`. */
   private formatTrigger(text: string, origin: Origin | undefined): string {
     const call = origin && nameConcurrentCall(origin)
-    const subject = `${this.instance.id}${call ? ` [${call}]` : ''}${/^\w+\(/.test(text) ? ':' : ''}`
+    const subject = `${this.instance.id}${call ? ` [${call}]` : ''}${/^[\w$#.]+\(/.test(text) ? ':' : ''}`
     return `${subject} ${text}${origin?.site && origin.packageSite ? ` via ${formatCallSite(origin.packageSite)}` : ''}`
   }
 

@@ -6,8 +6,9 @@ import type { DescribedCall } from '../described-calls.ts'
 import { formatRoundedTime } from '../event-text.ts'
 import { findOverwrites, type Overwrite } from '../folding/overwrites.ts'
 import { getLocalEffectKey } from '../timeline/lines.ts'
+import { listLocalEffects } from '../timeline/local-effects.ts'
 import { isFaultStep, type Step } from '../timeline/steps.ts'
-import { formatCall, formatHandling, formatReply, usualDurationMax } from './call-text.ts'
+import { formatCall, formatHandlings, formatReply, usualDurationMax } from './call-text.ts'
 import { coverRefusals, coverSteps, hasOwnRow } from './covered-steps.ts'
 import type { Row } from './row.ts'
 import { formatMainEffect } from './step-rows.ts'
@@ -62,18 +63,22 @@ function createRow(
     distance: 0,
     shape: call.name,
     format(context) {
-      const action = arrow.isReply
-        ? formatReply(call, context)
-        : formatCall(call, transits, context)
+      const head = arrow.isReply ? formatReply(call, context) : formatCall(call, transits, context)
       const handled = reported.filter((transit) => ownsEffects(call, transit, context))
       const getRemark = (transit: Transit) =>
         overwrites && !transit.arrow.isReply ? describeOverwrite(overwrites, context) : ''
-      const effects = handled.map((each) => formatHandling(each, context) + getRemark(each))
+      const handlings = handled.map((each) => ({
+        arrow: each.arrow,
+        effects: listLocalEffects(each.delivery!, context).join('; ') + getRemark(each),
+      }))
+      const details = formatHandlings(handlings)
+      if (handled.some((each) => precedesFailedCheck(each.delivery!, context)))
+        details.push(`then ${context.findings.thrownBy} fails`)
       const arrows = reported.map((transit) => {
         const effect = handled.includes(transit) ? formatMainEffect(transit.delivery!, context) : ''
         return effect === '' ? transit.arrow : { ...transit.arrow, effect }
       })
-      return { head: action, details: effects.filter(Boolean), label: '', action, arrows }
+      return { head, details, label: '', handlings, arrows }
     },
   }
 }

@@ -1,17 +1,22 @@
 // Formats a call of real code: its request, its reply, and what became of each.
 
+import { groupAdjacent, sortBy } from '../../../simulator/data/collections.ts'
 import { cutMiddle } from '../../../simulator/data/format.ts'
 import type { CallPhase } from '../../../simulator/faults/fault.ts'
 import { ms } from '../../../simulator/kernel/time.ts'
 import { parseConnection } from '../../../simulator/node/connection.ts'
 import type { CallPart } from '../../../simulator/trace/calls/call.ts'
-import { precedesFailedCheck } from '../analysis.ts'
 import { type DescribedCall, isRefused } from '../described-calls.ts'
 import { formatRoundedTime } from '../event-text.ts'
 import { revealBytes } from '../timeline/byte-text.ts'
-import { formatShortBytes, formatShortMessage, overrunMax } from '../timeline/payload-text.ts'
-import { listLocalEffects } from '../timeline/step-text.ts'
+import {
+  formatJsonAsMessage,
+  formatShortBytes,
+  formatShortMessage,
+  overrunMax,
+} from '../timeline/payload-text.ts'
 import type { TextContext } from '../timeline/text-context.ts'
+import type { Handling } from './row.ts'
 import type { Transit, Transits } from './transit.ts'
 
 /** If a request, its handling or its reply takes longer, the row gives the time. */
@@ -29,7 +34,7 @@ export function formatCall(call: DescribedCall, transits: Transits, context: Tex
   const contents =
     call.protocol === 'postgres' && call.commands.length > 0
       ? call.requestText
-      : shorten(call, 'request', context)
+      : formatPart(call, 'request', context)
   const text = call.changedHeaders
     ? `${contents} (changed headers: ${call.changedHeaders})`
     : contents
@@ -67,7 +72,7 @@ function formatResult(
   const { from, replyText, expectsReply, commands } = call
   // For a read, unlike a write, it says something that there is no result.
   const isVoid = replyText === 'undefined' && request.delivery!.changes.length > 0
-  let text = replyText && !isVoid ? ` → ${shorten(call, 'reply', context)}` : ''
+  let text = replyText && !isVoid ? ` → ${formatPart(call, 'reply', context)}` : ''
   if (call.isRolledBack) text += ' (later rolled back)'
   if (reply === undefined) {
     // A database may finish a command after its client has gone.
@@ -96,19 +101,29 @@ export function formatReply(call: DescribedCall, context: TextContext): string {
   const isAmbiguous = context.calls.some(
     (other) => other.name === name && other.requestText !== requestText,
   )
-  const request = isAmbiguous ? cutMiddle(requestText, context.valueLength) : name
-  const result = replyText ? `: ${shorten(call, 'reply', context)}` : ''
+  const number = context.callNumbers?.get(call)
+  const contents = isAmbiguous
+    ? cutMiddle(formatBody(call, requestText), context.valueLength)
+    : name
+  const request = number === undefined ? contents : `step ${number}`
+  const result = replyText ? `: ${formatPart(call, 'reply', context)}` : ''
   const extent = call.reply!.completedIn === null ? 'a part of ' : ''
   return `${formatCaller(call)} gets ${extent}${to}'s reply to ${request}${result}`
 }
 
-/** Formats what the recipient of a request or reply did with it. */
-export function formatHandling({ delivery }: Transit, context: TextContext): string {
-  if (delivery === undefined) return ''
-  const effects = listLocalEffects(delivery, context)
-  const texts = effects.length === 0 ? [] : [`${delivery.event.node}: ${effects.join('; ')}`]
-  if (precedesFailedCheck(delivery, context)) texts.push(`then ${context.findings.thrownBy} fails`)
-  return texts.join('; ')
+/** Returns a detail for each node that did something. Peers that did the same share one. */
+export function formatHandlings(handlings: readonly Handling[], hasSeveralPeers = false): string[] {
+  const ordered = sortBy(handlings, ({ arrow }) => arrow.ended!.event)
+  const groups = groupAdjacent(
+    ordered.filter(({ effects }) => effects !== ''),
+    ({ arrow, effects }) => (arrow.isReply ? arrow : effects),
+  )
+  return [...groups].map((group) => {
+    const [{ arrow, effects }] = group as [Handling]
+    const nodes = group.map((handling) => handling.arrow.to).join(', ')
+    const trigger = hasSeveralPeers && arrow.isReply ? `, on ${arrow.from}'s reply` : ''
+    return `${nodes}${trigger}: ${effects}`
+  })
 }
 
 function describeGateway({ hitBy }: CallPart): string {
@@ -122,6 +137,15 @@ function describePending({ isHit }: Transit): string {
 
 function isSlow({ arrow: { sent, ended } }: Transit): boolean {
   return ended!.at - sent.at > usualDurationMax
+}
+
+function formatPart(call: DescribedCall, phase: CallPhase, context: TextContext): string {
+  return formatBody(call, shorten(call, phase, context)).replace(/^200 OK (?=[{[])/, '')
+}
+
+/** To a database or a fake, JSON is a string like any other. */
+export function formatBody({ protocol }: DescribedCall, text: string): string {
+  return ['message', 'postgres', 'redis'].includes(protocol) ? text : formatJsonAsMessage(text)
 }
 
 function shorten(call: DescribedCall, phase: CallPhase, context: TextContext): string {

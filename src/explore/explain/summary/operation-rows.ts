@@ -23,6 +23,9 @@ const otherDistance = 1
 export function listOperationRows(analysis: Analysis, covered: Set<Step>): Row[] {
   const { graph, findings, relevance } = analysis
   const lastWrite = findLastWrite(analysis)
+  const invocations = graph.steps
+    .flatMap(({ children }) => children.filter(({ kind }) => kind === 'invoke'))
+    .sort((a, b) => a.index - b.index)
   return [...listOperationSteps(graph.steps)].map(([index, steps]): Row => {
     const operation = findings.history[index]!
     const [invocation, completion] = steps as [Step, Step?]
@@ -64,6 +67,13 @@ export function listOperationRows(analysis: Analysis, covered: Set<Step>): Row[]
       isFault: false,
       arrows,
       steps,
+      operation: {
+        text: `${client}: ${request} → ${result}${answered}`,
+        invoked: invocations[index]!,
+        returned: completion?.children.find(
+          ({ kind, detail }) => kind === 'return' && Object(detail).operation === index,
+        ),
+      },
       contents: `${request} ${result}${answered}`,
       distance: isOffending
         ? offendingDistance

@@ -2,13 +2,16 @@
 
 import { equal } from '../../../simulator/data/equal.ts'
 import { type Analysis, hasRealCode } from '../analysis.ts'
+import type { DescribedCall } from '../described-calls.ts'
 import { joinClauses } from '../event-text.ts'
 import { formatRepetitions } from '../folding/folding.ts'
 import { clockLegend, createShortener, hasClockReading } from '../timeline/short-forms.ts'
 import { generalizePath } from '../timeline/steps.ts'
 import { createTextContext, type Detail } from '../timeline/text-context.ts'
 import { ValuePrinter } from '../timeline/value-text.ts'
+import { formatBody } from './call-text.ts'
 import { formatDepartures, isMarked } from './departure-rows.ts'
+import { omitRepeatedSources } from './effect-sources.ts'
 import type { Row, SummaryStep } from './row.ts'
 import { isIncidental } from './step-rows.ts'
 
@@ -43,7 +46,12 @@ export function formatRows(
   const folded = new Set(
     rows.flatMap(({ repetitions = [] }) => repetitions.flatMap(({ steps }) => steps)),
   )
-  const context = { ...createTextContext(analysis, new Map(shown), detail, printer), folded }
+  const context = {
+    ...createTextContext(analysis, new Map(shown), detail, printer),
+    folded,
+    implied: new Set(rows.flatMap(({ implied = [] }) => implied)),
+    ...(!refersByTime && { callNumbers: numberCalls(rows) }),
+  }
   const texts = rows.map((row) => {
     const text = row.format(context)
     return { ...text, repetition: formatRepetitions(row), clauses: [text.head, ...text.details] }
@@ -54,13 +62,15 @@ export function formatRows(
     (isRealCode && isFirstMessageAfterRestart(row, rows)) ||
     row.steps.some((step) => analysis.relevance.required.get(step)?.includes('violation'))
   const whole = texts.map(({ clauses }) => clauses)
-  const named = printer.nameRecurringValues(whole, (index) => isDecisive(rows[index]!))
+  const named = printer.nameRecurringValues(omitRepeatedSources(whole, rows), (index) =>
+    isDecisive(rows[index]!),
+  )
   const labels = rows.flatMap(({ arrows }) => arrows.map(({ label }) => label))
   const shorten = isRealCode ? createShortener([...whole.flat(), ...labels, ...sentences]) : String
   const departures = formatDepartures(rows, context)
   const steps = rows.map((row, index): SummaryStep => {
     const { kind, event, at, node, source, isFault } = row
-    const { clauses, label, action, repetition, arrows = row.arrows } = texts[index]!
+    const { clauses, label, repetition, arrows = row.arrows } = texts[index]!
     const departure = departures[index]
     const text = shorten(joinClauses(clauses, kind)) + (repetition ? ` ${repetition}` : '')
     return {
@@ -72,7 +82,7 @@ export function formatRows(
       at,
       node,
       text,
-      ...(action !== undefined && { action: shorten(action) }),
+      ...(row.call !== undefined && { action: shorten(clauses[0]!) }),
       ...(repetition !== undefined && { repetition }),
       source,
       ...(source !== null && hasShortSource(row) && { printedSource: source }),
@@ -93,6 +103,14 @@ export function formatRows(
   return { steps, shorten, legend: hasReadings ? [clockLegend] : [] }
 }
 
+function numberCalls(rows: readonly Row[]): Map<DescribedCall, number> {
+  const numbers = new Map<DescribedCall, number>()
+  for (const [index, row] of rows.entries())
+    for (const { call, arrows } of row.parts ?? [row])
+      if (call !== undefined && !arrows[0]!.isReply) numbers.set(call, index + 1)
+  return numbers
+}
+
 function isFirstMessageAfterRestart(row: Row, rows: readonly Row[]): boolean {
   const inputs = rows.filter(
     ({ kind, node, steps: [step] }) =>
@@ -105,7 +123,7 @@ function isFirstMessageAfterRestart(row: Row, rows: readonly Row[]): boolean {
 function addArguments({ call, steps }: Row, printer: ValuePrinter): void {
   if (call === undefined) printer.addArguments(steps[0]?.origin?.message)
   else if (call.protocol === 'message') printer.addArguments(call.request.message)
-  else printer.addText(/\{".*\}/.exec(call.requestText)?.[0] ?? '', 'body')
+  else printer.addText(/\{["\w].*\}/.exec(formatBody(call, call.requestText))?.[0] ?? '', 'body')
   for (const { before, after } of steps.flatMap(({ changes }) => changes))
     printer.addArguments([before, after], 'value')
 }
@@ -116,7 +134,7 @@ function hasShortSource({ source, call, steps }: Row): boolean {
 }
 
 function getSourceKey({ kind, call, steps: [step] }: Row): string {
-  if (call !== undefined) return `call ${call.name}`
+  if (call !== undefined) return `call ${generalizePath(call.name)}`
   if (kind !== 'step' || step === undefined) return kind
   const { event, origin, description, timerFired } = step
   if (description === undefined) return origin?.message.type ?? timerFired?.label ?? event.kind

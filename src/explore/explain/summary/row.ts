@@ -1,4 +1,5 @@
 import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { TraceEvent } from '../../../simulator/trace/journal.ts'
 import type { DescribedCall } from '../described-calls.ts'
 import type { Overwrite } from '../folding/overwrites.ts'
 import type { Ranked } from '../timeline/relevance.ts'
@@ -27,6 +28,12 @@ export interface Arrow {
   readonly effect?: string
 }
 
+/** What the recipient of a request or reply did with it. */
+export interface Handling {
+  readonly arrow: Arrow
+  readonly effects: string
+}
+
 /** One line of a failure's summary. */
 export interface SummaryStep {
   /** A client's operation, a call with its reply, a fault, or a step of one node. */
@@ -43,7 +50,7 @@ export interface SummaryStep {
   readonly action?: string
   /** The head of `text`, and then each of its details. @internal */
   readonly clauses?: readonly string[]
-  /** For a report that is read whole: `clauses` without the long values that recur. @internal */
+  /** For a report that is read whole: `clauses` without the long values and source lines that recur. @internal */
   readonly namedClauses?: readonly string[]
   /** The location of the code that ran, such as `lock.ts:12`, if it is known. */
   readonly source: string | null
@@ -81,6 +88,16 @@ export interface Row
   /** Its values in full. Two rows of one node with equal contents did the same. */
   readonly contents: string
   readonly call?: DescribedCall
+  /** For an operation: its client, request and result, and the events of its start and end. */
+  readonly operation?: {
+    readonly text: string
+    readonly invoked: TraceEvent
+    readonly returned: TraceEvent | undefined
+  }
+  /** For a merged row: the rows of its calls. */
+  readonly parts?: readonly Row[]
+  /** The events that its head reports, which no step then lists among its effects. */
+  readonly implied?: readonly TraceEvent[]
   /** Set if its call replaces a write that the caller has not seen. */
   readonly overwrites?: Overwrite | undefined
   /** The later rows that are counted on this one. */
@@ -91,14 +108,16 @@ export interface Row
   readonly standsForFault?: boolean
   format(context: TextContext): StepText & {
     readonly label: string
-    readonly action?: string
+    /** For a call: the sources of its details. */
+    readonly handlings?: readonly Handling[]
     /** Replaces the row's arrows, to add their effects. */
     readonly arrows?: readonly Arrow[]
   }
 }
 
 /** Lists the steps whose effects a row prints: for a call, the arrivals of its request and reply. */
-export function listOwnSteps({ kind, steps, arrows }: Row): Step[] {
+export function listOwnSteps({ kind, steps, arrows, parts }: Row): Step[] {
+  if (parts !== undefined) return parts.flatMap(listOwnSteps)
   if (kind === 'operation') return []
   if (kind !== 'call') return steps.slice(0, 1)
   return arrows.flatMap(

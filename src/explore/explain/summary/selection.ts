@@ -58,7 +58,10 @@ export function selectRows(analysis: Analysis, limits: SelectionLimits): Selecti
   return selectExcerpt(analysis, limits, excerptRowsMax)
 }
 
-/** A slice replaces the folded run only if it leaves out steps, and needs no more rows. */
+/**
+ * A slice replaces the folded run only if it leaves out steps, and could be folded to as few rows.
+ * It then gets all the room, because any of its steps may be the faulty one.
+ */
 function selectForRealCode(analysis: Analysis, limits: SelectionLimits): Selection {
   const folded = foldRun(analysis, limits)
   if (!analysis.findings.isSliceProved) return folded
@@ -66,7 +69,8 @@ function selectForRealCode(analysis: Analysis, limits: SelectionLimits): Selecti
   const countUnfolded = ({ rows, omitted }: Selection) =>
     omitted.length + sumBy(rows, ({ repetitions = [] }) => 1 + repetitions.length)
   const fits = sliced.omitted.length === 0
-  return fits && countUnfolded(sliced) < countUnfolded(folded) ? sliced : folded
+  const isShorter = fits && countUnfolded(sliced) < countUnfolded(folded)
+  return isShorter ? selectFromSlice(analysis, limits) : folded
 }
 
 function selectFromSlice(

@@ -4,9 +4,11 @@ import { formatPath } from '../../../simulator/trace/state-changes.ts'
 import type { Analysis } from '../analysis.ts'
 import { truncateLine } from '../event-text.ts'
 import { getBehaviourKey, type Line, listDistinctRecipients } from '../timeline/lines.ts'
+import { listLocalEffects } from '../timeline/local-effects.ts'
+import { formatJsonAsMessage } from '../timeline/payload-text.ts'
 import { findDistance } from '../timeline/relevance.ts'
 import { isIncrement } from '../timeline/state-text.ts'
-import { formatLine, formatTrigger, listLocalEffects } from '../timeline/step-text.ts'
+import { formatLine, formatTrigger } from '../timeline/step-text.ts'
 import { isFaulty, isIdleTimer, type Step } from '../timeline/steps.ts'
 import type { TextContext } from '../timeline/text-context.ts'
 import type { Arrow, Row } from './row.ts'
@@ -38,10 +40,14 @@ export function createStepRow(
     isBackground: (isIdleTimer(step) || isImplied) && distance > 0,
     distance,
     shape: step.shape,
-    format: (context) => ({
-      ...formatLine(line, context, { remarks, listsCalls: false }),
-      label: truncateLine(formatLabel(step, context), 2 * labelLength),
-    }),
+    format(context) {
+      const { head, details } = formatLine(line, context, { remarks, listsCalls: false })
+      return {
+        head: step.origin?.to === null ? formatJsonAsMessage(head) : head,
+        details,
+        label: truncateLine(formatLabel(step, context), 2 * labelLength),
+      }
+    },
   }
 }
 

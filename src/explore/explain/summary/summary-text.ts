@@ -76,23 +76,36 @@ function listNewSources(steps: readonly SummaryStep[]): string[] {
 function formatStep(prefix: string, step: SummaryStep, source: string): string[] {
   const { kind, text, repetition, departure } = step
   const clauses = step.namedClauses ?? step.clauses ?? [text]
-  const [head, ...details] = clauses
   const remarks = (repetition ? ` ${repetition}` : '') + source
   const indent = ' '.repeat(prefix.length + detailIndent)
   const line = prefix + joinClauses(clauses, kind) + remarks
-  const lines =
-    line.length <= lineLengthMax
-      ? [line]
-      : [...wrapAfter(prefix, head + remarks, 2 * detailIndent), ...formatDetails(indent, details)]
-  return departure === undefined ? lines : [...lines, ...wrapAfter(indent, `◆ ${departure}`)]
+  const marks = departure === undefined ? [] : wrapAfter(indent, `◆ ${departure}`)
+  if (line.length <= lineLengthMax) return [line, ...marks]
+  const isLongCall = kind === 'call' && (prefix + clauses[0] + remarks).length > lineLengthMax
+  const [head, ...details] = isLongCall ? moveBodyToDetails(clauses) : clauses
+  return [
+    ...wrapAfter(prefix, head + remarks, 2 * detailIndent),
+    // The details of a call belong to different nodes.
+    ...(kind === 'step'
+      ? packDetails(indent, details)
+      : details.flatMap((detail) => wrapAfter(indent, detail))),
+    ...marks,
+  ]
 }
 
-/** A detail that does not fit on the current line starts a new one. */
-function formatDetails(indent: string, details: readonly string[]): string[] {
+function moveBodyToDetails([head = '', ...details]: readonly string[]): string[] {
+  const [, title, body] = /^([^{[('"→]+) ((?:\$\w+=)?\{.*)$/.exec(head) ?? []
+  return body === undefined ? [head, ...details] : [title!, body, ...details]
+}
+
+/** A detail that does not fit on the current line starts a new one. Console output stands alone. */
+function packDetails(indent: string, details: readonly string[]): string[] {
   const lines: string[] = []
-  for (const detail of details) {
+  for (const [index, detail] of details.entries()) {
     const longer = `${lines.at(-1)}; ${detail}`
-    if (lines.length > 0 && longer.length <= lineLengthMax) lines[lines.length - 1] = longer
+    const mayJoin =
+      index > 0 && ![details[index - 1]!, detail].some((text) => text.startsWith('> '))
+    if (mayJoin && longer.length <= lineLengthMax) lines[lines.length - 1] = longer
     else lines.push(...wrapAfter(indent, detail))
   }
   return lines

@@ -14,6 +14,7 @@ import type { Detail } from '../timeline/text-context.ts'
 import { describeChangedCall, describeMissingCall } from './baseline.ts'
 import { describeDepartures } from './departure-rows.ts'
 import { describeComparison, describeUnhandledEvent, describeWaits } from './ending.ts'
+import { mergeRows } from './merged-rows.ts'
 import { describeConflict } from './operation-rows.ts'
 import { describePropertyReads, readsEntries } from './property-reads.ts'
 import { formatRows } from './row-text.ts'
@@ -70,9 +71,10 @@ export function createSummary(
   style = reportStyle,
 ): { summary: FailureSummary; selection: Selection } {
   const { headline, message, source, historyEvidence } = facts
-  const selection = selectRows(analysis, style)
+  const selected = selectRows(analysis, style)
   const isRealCode = hasRealCode(analysis)
-  const detail = selection.isSlice ? style.sliceDetail : style.runDetail
+  const detail = selected.isSlice ? style.sliceDetail : style.runDetail
+  const selection = { ...selected, rows: mergeRows(selected.rows, analysis, detail) }
   const { propertyReads, isLiveness } = analysis.findings
   const showsReads = isLiveness
     ? !isRealCode && readsEntries(propertyReads)

@@ -5,11 +5,16 @@ import { groupAdjacent, mapValues } from '../../../simulator/data/collections.ts
 import { cutMiddle } from '../../../simulator/data/format.ts'
 import { classify, type Fields, isObject } from '../../../simulator/data/kind.ts'
 import type { AnyMessage } from '../../../simulator/node/context.ts'
+import { getContents } from '../../../simulator/node/envelope.ts'
+import { abbreviate } from '../../../simulator/trace/abbreviate.ts'
+import { hideCredentials } from '../../../simulator/trace/credentials.ts'
 import { formatMessage } from '../../../simulator/trace/message-text.ts'
 import { formatTcpData, quoteBytes } from '../../../simulator/trace/packet-text.ts'
 import { fitPrintBudget } from '../../../simulator/trace/print-budget.ts'
 import { FormattedValue, shortJson } from '../../../simulator/trace/short-json.ts'
-import { contentLength } from './steps.ts'
+import { getMessage } from '../effect-recorder.ts'
+import { revealBytes } from './byte-text.ts'
+import { contentLength, formatContent, type Step } from './steps.ts'
 
 export interface PayloadLimit {
   /** In characters. What must remain may take up to `overrunMax` times as many. */
@@ -29,6 +34,49 @@ const fieldsMax = 16
 const itemCounts = [16, 8, 4, 2, 1]
 /** Bounds the work on cyclic values. */
 const depthMax = 8
+
+/** A quoted line of JSON, or JSON by itself. */
+const jsonBody = /(?<=^[^'"{]* |^)(?:'([{[].*[}\]])\\n'|(?:\{"|\[["{[\d]).*[}\]])/
+/** A key that needs no quotes, another string, a separator, or a space. */
+const jsonToken = /"([a-z_$][\w$]*)"(?= *:)|"(?:[^"\\]|\\.)*"|[:, ]/gi
+
+/** A runtime describes a step with its messages at full length. This prints them within a limit. */
+export function shortenPayloads(text: string, { event, sends }: Step, limit: PayloadLimit): string {
+  let result = text
+  const replace = (long: string, formatShort: () => string) => {
+    if (long.length > limit.messageLength) result = result.replace(long, formatShort)
+  }
+  for (const sent of [getMessage(event), ...sends.map((send) => send.message)]) {
+    if (!sent || result.length <= limit.messageLength) continue
+    const message = revealBytes(sent) as typeof sent
+    const { bytes } = message as { readonly bytes?: unknown }
+    const contents = getContents(message)
+    if (typeof bytes === 'string')
+      replace(formatTcpData(bytes, contentLength), () => formatShortBytes(bytes, limit))
+    if (contents === message)
+      replace(formatContent(message), () => formatShortMessage(message, limit))
+    else {
+      const printed = hideCredentials(contents)
+      replace(abbreviate(printed, contentLength), () => formatShortValue(printed, limit))
+    }
+  }
+  return cutMiddle(result, overrunMax * limit.messageLength)
+}
+
+/**
+ * Prints the JSON in the text of a request, reply or packet like a message: `{term: 1, log: []}`.
+ * It works on the text, so that numbers keep their digits and fields their order.
+ */
+export function formatJsonAsMessage(text: string): string {
+  return text.replace(jsonBody, (match, line: string | undefined) => {
+    const json = line ?? match
+    if (parseJson(json.replace(/\d{16,}/g, '1')) === undefined) return match
+    return json.replace(jsonToken, (token, key: string | undefined) => {
+      if (token === ':' || token === ',') return `${token} `
+      return key ?? token.trim()
+    })
+  })
+}
 
 export function formatShortMessage(message: unknown, limit: PayloadLimit): string {
   return formatMessage(message as AnyMessage, limit.messageLength, (payload) =>

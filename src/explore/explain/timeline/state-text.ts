@@ -167,15 +167,24 @@ export function joinWithinLength(
   length: number,
   score: (item: string) => number,
 ): string {
-  const scores = new Map(items.map((item) => [item, score(item)]))
-  const chosen = new Set<string>()
-  let used = 0
-  for (const item of sortBy(items, (item) => -scores.get(item)!)) {
-    const size = item.length
-    if (used > 0 && used + size > length) continue
-    chosen.add(item)
-    used += size + 2
-  }
-  const shown = items.filter((item) => chosen.has(item))
+  const chosen = chooseWithinLength(items, length, score)
+  const shown = items.filter((_, index) => chosen.has(index))
   return [...shown, ...(shown.length < items.length ? ['…'] : [])].join(', ')
+}
+
+/** Returns the indexes of the items with the best scores that fit in `length` characters. */
+export function chooseWithinLength(
+  items: readonly string[],
+  length: number,
+  score: (item: string) => number,
+): Set<number> {
+  const scores = items.map((item) => score(item))
+  const chosen = new Set<number>()
+  let used = 0
+  for (const [index, item] of sortBy(items.entries(), ([index]) => -scores[index]!)) {
+    if (used > 0 && used + item.length > length) continue
+    chosen.add(index)
+    used += item.length + 2
+  }
+  return chosen
 }

@@ -3,7 +3,6 @@
 // Node.js program's steps have a `description`: its runtime's own account of the event.
 
 import { groupBy, sortBy } from '../../../simulator/data/collections.ts'
-import { cutMiddle } from '../../../simulator/data/format.ts'
 import { isObject } from '../../../simulator/data/kind.ts'
 import { describeFault } from '../../../simulator/faults/describe.ts'
 import type { Fault } from '../../../simulator/faults/fault.ts'
@@ -15,29 +14,15 @@ import { noCrash } from '../../../simulator/simulation/properties/property-check
 import type { Violation } from '../../../simulator/simulation/properties/violation.ts'
 import { fsyncTimer } from '../../../simulator/simulation/scenario/timer-pins.ts'
 import { abbreviate, abbreviateIfLong } from '../../../simulator/trace/abbreviate.ts'
-import { hideCredentials } from '../../../simulator/trace/credentials.ts'
 import type { TraceEvent } from '../../../simulator/trace/journal.ts'
-import { formatMessage, formatOutput } from '../../../simulator/trace/message-text.ts'
-import { formatTcpData } from '../../../simulator/trace/packet-text.ts'
+import { formatMessage } from '../../../simulator/trace/message-text.ts'
 import { getMessage, type Send } from '../effect-recorder.ts'
-import {
-  formatEventSummary,
-  formatRoundedTime,
-  joinPhrases,
-  removeColors,
-  truncateLine,
-} from '../event-text.ts'
-import { revealBytes } from './byte-text.ts'
+import { formatEventSummary, formatRoundedTime, joinPhrases, truncateLine } from '../event-text.ts'
 import { annotateReadings } from './clock-readings.ts'
 import { type Line, listDistinctRecipients } from './lines.ts'
-import {
-  formatShortBytes,
-  formatShortMessage,
-  formatShortValue,
-  overrunMax,
-  type PayloadLimit,
-} from './payload-text.ts'
-import { formatChanges, formatGiven, joinWithinLength } from './state-text.ts'
+import { listLocalEffects, outputLength } from './local-effects.ts'
+import { shortenPayloads } from './payload-text.ts'
+import { formatGiven, joinWithinLength } from './state-text.ts'
 import {
   contentLength,
   formatContent,
@@ -59,12 +44,7 @@ const sendsListedMax = 4
 const nodesListedMax = 7
 /** In characters. */
 const timersLength = 50
-const outputLength = 100
 const lostLength = 180
-const noteLength = 220
-
-/** A further line of what a program has printed, such as a stack frame or a field of an object. */
-const continuedOutput = /^std(?:out|err): (?: {2}|[\]}]$)/
 
 const lossReasons: Readonly<Record<string, string>> = {
   loss: 'dropped',
@@ -155,29 +135,6 @@ export function formatTrigger(
   return lasts === undefined ? text : `${text} for ${formatRoundedTime(lasts)}`
 }
 
-/** A runtime describes a step with its messages at full length. This prints them within a limit. */
-function shortenPayloads(text: string, { event, sends }: Step, limit: PayloadLimit): string {
-  let result = text
-  const replace = (long: string, formatShort: () => string) => {
-    if (long.length > limit.messageLength) result = result.replace(long, formatShort)
-  }
-  for (const sent of [getMessage(event), ...sends.map((send) => send.message)]) {
-    if (!sent || result.length <= limit.messageLength) continue
-    const message = revealBytes(sent) as typeof sent
-    const { bytes } = message as { readonly bytes?: unknown }
-    const contents = getContents(message)
-    if (typeof bytes === 'string')
-      replace(formatTcpData(bytes, contentLength), () => formatShortBytes(bytes, limit))
-    if (contents === message)
-      replace(formatContent(message), () => formatShortMessage(message, limit))
-    else {
-      const printed = hideCredentials(contents)
-      replace(abbreviate(printed, contentLength), () => formatShortValue(printed, limit))
-    }
-  }
-  return cutMiddle(result, overrunMax * limit.messageLength)
-}
-
 /** Says where a step's message or timer came from, and what the network did to the message. */
 function listRemarks(step: Step, { shown, graph }: TextContext): string[] {
   const { event, origin, timerFired, firstDelivery, description } = step
@@ -245,29 +202,6 @@ function listEffects(line: Line, context: TextContext, listsCalls: boolean): str
   return effects.filter((text) => text !== '')
 }
 
-/** Lists what a step changed, did and reported at its own node. */
-export function listLocalEffects(step: Step, context: TextContext, listsCalls = false): string[] {
-  const { children, description } = step
-  const { messageLength, isImportant, relevance } = context
-  const actions = ((listsCalls ? description?.effects : description?.localEffects) ?? []).map(
-    (text) => shortenPayloads(text, step, context),
-  )
-  const length = relevance.required.has(step) ? messageLength : outputLength
-  const isDetail = ({ kind, detail }: TraceEvent) =>
-    kind === 'note' && continuedOutput.test(String(detail)) && !isImportant(String(detail))
-  const shown = description && !listsCalls ? children.filter((it) => !isDetail(it)) : children
-  const reports = shown.map(({ kind, detail }) =>
-    formatChild(kind, annotateReadings(detail, step, context), length, context),
-  )
-  if (shown.length < children.length) reports.push('…')
-  return [
-    formatChanges(step, context),
-    ...[actions, reports].map((texts) =>
-      joinWithinLength(texts, 2 * messageLength, (text) => Number(isImportant(text))),
-    ),
-  ].filter((text) => text !== '')
-}
-
 function describeWork({ workStarted, workLost }: Step): string {
   const jobs = [...workStarted, ...workLost]
   if (jobs.length === 0) return ''
@@ -310,20 +244,6 @@ function describeOutcome(step: Step, { graph, findings }: TextContext): string {
   // A generator, whose reads are unknown, may have changed its variables.
   if (reads === undefined || !['deliver', 'timeout'].includes(event.kind)) return ''
   return `changes ${step.mayHideChanges ? 'no visible field' : 'nothing'} and sends nothing`
-}
-
-function formatChild(
-  kind: string,
-  detail: unknown,
-  length: number,
-  { formatValue }: TextContext,
-): string {
-  if (kind === 'invoke') return `invokes ${formatValue(detail, length)}`
-  if (kind === 'note') return `notes "${cutMiddle(removeColors(String(detail)), noteLength)}"`
-  if (kind === 'output') return `outputs ${formatOutput(detail, length, formatValue)}`
-  const { outcome, output } = detail as { readonly outcome: string; readonly output: unknown }
-  const verb = outcome === 'ok' ? 'returns' : 'fails'
-  return `its operation ${verb}${output === undefined ? '' : ` ${formatValue(output, length)}`}`
 }
 
 /**

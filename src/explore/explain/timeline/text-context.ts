@@ -1,4 +1,6 @@
+import type { TraceEvent } from '../../../simulator/trace/journal.ts'
 import type { Analysis } from '../analysis.ts'
+import type { DescribedCall } from '../described-calls.ts'
 import { createWatchTest } from './anchors.ts'
 import { mentionsAny } from './named-values.ts'
 import type { Step } from './steps.ts'
@@ -21,6 +23,10 @@ export interface TextContext extends Analysis, Detail {
   readonly shown: ReadonlyMap<Step | undefined, number | undefined>
   /** The steps that are counted on a printed line. */
   readonly folded?: ReadonlySet<Step>
+  /** The number of the line that has each call's request. */
+  readonly callNumbers?: ReadonlyMap<DescribedCall, number>
+  /** The starts and results of operations that the head of a line reports. */
+  readonly implied?: ReadonlySet<TraceEvent>
   /** Whether a text of real code contains a value that the failure names. */
   isImportant(text: string): boolean
   /** Whether the property reads a field. */

@@ -1,0 +1,116 @@
+// Merges selected rows of real code that a reader takes as one step: equal calls to several peers,
+// and an operation with the call that performed it. This follows the selection, and does not affect it.
+
+import { groupAdjacent } from '../../../simulator/data/collections.ts'
+import { type Analysis, precedesFailedCheck } from '../analysis.ts'
+import { formatRoundedTime } from '../event-text.ts'
+import { createTextContext, type Detail, type TextContext } from '../timeline/text-context.ts'
+import { formatCall, formatHandlings } from './call-text.ts'
+import { listOwnSteps, type Row } from './row.ts'
+import { sortRows } from './rows.ts'
+import { findTransits } from './transit.ts'
+
+/** @param rows In the order of the run. */
+export function mergeRows(rows: readonly Row[], analysis: Analysis, detail: Detail): Row[] {
+  const context = createTextContext(analysis, new Map(), detail)
+  const groups = groupAdjacent(mergeOperations(rows), (row) => identifyCall(row, context) ?? row)
+  return [...groups].flatMap((group) => {
+    const peers = new Set(group.map(({ call }) => call?.to))
+    return group.length > 1 && peers.size === group.length ? createBroadcastRow(group) : group
+  })
+}
+
+/** Equal for calls that differ only in their recipients; `null` if a row must stay alone. */
+function identifyCall(row: Row, context: TextContext): string | null {
+  const { kind, call, at, source, isFault, arrows, overwrites } = row
+  if (kind !== 'call' || call === undefined || arrows[0]!.isReply || arrows[0]!.isLost) return null
+  if (overwrites || listOwnSteps(row).some((step) => precedesFailedCheck(step, context)))
+    return null
+  const transits = findTransits(call, context)
+  const text = formatCall({ ...call, to: '' }, transits, context)
+  const { requestText, replyText } = call
+  const shape = transits[0].delivery?.shape
+  return [formatRoundedTime(at), source, isFault, text, requestText, replyText, shape].join('\n')
+}
+
+function createBroadcastRow(rows: readonly Row[]): Row {
+  const [first] = rows as [Row]
+  const to = rows.map(({ call }) => call!.to).join(', ')
+  return {
+    ...first,
+    parts: rows,
+    arrows: rows.flatMap(({ arrows }) => arrows),
+    steps: rows.flatMap(({ steps }) => steps),
+    repetitions: sortRows(rows.flatMap(({ repetitions = [] }) => repetitions)),
+    format(context) {
+      const texts = rows.map((row) => row.format(context))
+      const head = formatCall({ ...first.call!, to }, findTransits(first.call!, context), context)
+      const handlings = texts.flatMap((text) => text.handlings!)
+      return {
+        head,
+        details: formatHandlings(handlings, true),
+        label: '',
+        arrows: texts.flatMap(({ arrows }) => arrows!),
+      }
+    },
+  }
+}
+
+/** An operation takes the position of the call whose reply completed it. */
+function mergeOperations(rows: readonly Row[]): Row[] {
+  const replacements = new Map<Row, Row[]>()
+  for (const row of rows) {
+    const call = row.operation && findCompletingCall(row, rows)
+    if (call) replacements.set(row, []).set(call, [createOperationRow(row, call, rows)])
+  }
+  const merged = rows.flatMap((row) => replacements.get(row) ?? row)
+  const implied = new Set(merged.flatMap((row) => row.implied ?? []))
+  const onlyInvokes = ({ kind, isFault, repetitions = [], steps: [step] }: Row) =>
+    kind === 'step' &&
+    !isFault &&
+    step?.event.kind === 'timeout' &&
+    step.description?.hasStatements !== true &&
+    [repetitions, step.changes, step.description?.localEffects ?? []].flat().length === 0 &&
+    step.sends.every(({ to, call }) => to === null || call !== 0) &&
+    step.children.length > 0 &&
+    step.children.every((child) => implied.has(child))
+  return merged.filter((row) => !onlyInvokes(row))
+}
+
+/** Returns nothing if several calls or operations end in the same step. */
+function findCompletingCall(operation: Row, rows: readonly Row[]): Row | undefined {
+  const [invocation, completion] = operation.steps
+  if (completion?.children.filter(({ kind }) => kind === 'return').length !== 1) return undefined
+  const [row, ...others] = rows.filter(
+    (each) => each.call?.from === operation.node && listOwnSteps(each).includes(completion),
+  )
+  if (row === undefined || others.length > 0) return undefined
+  const isOwn = row.call!.request.sentIn! >= invocation!.event.index
+  return isOwn && row.repetitions?.length === operation.repetitions?.length ? row : undefined
+}
+
+function createOperationRow(operationRow: Row, callRow: Row, rows: readonly Row[]): Row {
+  const { text, invoked, returned } = operationRow.operation!
+  const { from, to, request } = callRow.call!
+  const isEarlierAttempt = ({ call }: Row) =>
+    call?.from === from &&
+    !call.isHandshake &&
+    call.request.sentIn! >= invoked.cause! &&
+    call.request.at < request.at
+  // The start of an operation of several rows stays where it happened.
+  const isWhole = !callRow.arrows[0]!.isReply && !rows.some(isEarlierAttempt)
+  const interval = [invoked, returned!].map(({ at }) => formatRoundedTime(at)).join(' to ')
+  return {
+    ...callRow,
+    kind: 'operation',
+    parts: [callRow],
+    steps: [...callRow.steps, ...operationRow.steps],
+    implied: isWhole ? [invoked, returned!] : [returned!],
+    format(context) {
+      const call = callRow.format(context)
+      const namesPeer = text.endsWith(`answered by ${to}`)
+      const exchange = namesPeer ? call.head.replace(`${from} calls ${to}: `, '') : call.head
+      return { ...call, head: `${text} (${interval})`, details: [exchange, ...call.details] }
+    },
+  }
+}

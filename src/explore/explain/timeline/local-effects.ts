@@ -1,0 +1,74 @@
+// Formats what a step did at its own node: its changes, its actions, and what it reported.
+
+import { groupAdjacent } from '../../../simulator/data/collections.ts'
+import { cutMiddle } from '../../../simulator/data/format.ts'
+import type { TraceEvent } from '../../../simulator/trace/journal.ts'
+import { formatOutput } from '../../../simulator/trace/message-text.ts'
+import { removeColors } from '../event-text.ts'
+import { annotateReadings } from './clock-readings.ts'
+import { shortenPayloads } from './payload-text.ts'
+import { mergeSaves } from './saved-changes.ts'
+import { chooseWithinLength, formatChanges } from './state-text.ts'
+import type { Step } from './steps.ts'
+import type { TextContext } from './text-context.ts'
+
+/** In characters. */
+export const outputLength = 100
+const noteLength = 220
+
+/** A further line of what a program has printed, such as a stack frame or a field of an object. */
+const continuedOutput = /^std(?:out|err): (?: {2}|[\]}]$)/
+
+/** Lists what a step changed, did and reported at its own node. */
+export function listLocalEffects(step: Step, context: TextContext, listsCalls = false): string[] {
+  const { description } = step
+  const { messageLength, isImportant, relevance, implied } = context
+  const described = (listsCalls ? description?.effects : description?.localEffects) ?? []
+  const { changes, effects } = mergeSaves(step, described)
+  const actions = effects.map((text) => shortenPayloads(text, step, context))
+  const length = relevance.required.has(step) ? messageLength : outputLength
+  const isDetail = ({ kind, detail }: TraceEvent) =>
+    kind === 'note' && continuedOutput.test(String(detail)) && !isImportant(String(detail))
+  const children = step.children.filter((child) => !implied?.has(child))
+  const shown = description && !listsCalls ? children.filter((it) => !isDetail(it)) : children
+  const reports = shown.map(({ kind, detail }) =>
+    formatChild(kind, annotateReadings(detail, step, context), length, context),
+  )
+  if (shown.length < children.length) reports.push('…')
+  // A program's output has no quotes, so each line of it stands alone.
+  const reportGroups = groupAdjacent(abridge(reports, context), (text) => text.startsWith('> '))
+  return [
+    formatChanges({ ...step, changes }, context),
+    abridge(actions, context).join(', '),
+    ...[...reportGroups].flatMap((texts) =>
+      texts[0]!.startsWith('> ') ? texts : texts.join(', '),
+    ),
+  ].filter((text) => text !== '')
+}
+
+/** Effects that find no room are counted at their position, so that no two seem adjacent. */
+function abridge(texts: readonly string[], { messageLength, isImportant }: TextContext): string[] {
+  const chosen = chooseWithinLength(texts, 2 * messageLength, (text) => Number(isImportant(text)))
+  return [...groupAdjacent(texts.keys(), (index) => chosen.has(index))].flatMap((indexes) =>
+    chosen.has(indexes[0]!) ? indexes.map((index) => texts[index]!) : `… ${indexes.length} more`,
+  )
+}
+
+function formatNote(note: string): string {
+  const text = cutMiddle(removeColors(note), noteLength)
+  return /^std(?:out|err): /.test(text) ? `> ${text.replace(/^stdout: /, '')}` : `notes "${text}"`
+}
+
+function formatChild(
+  kind: string,
+  detail: unknown,
+  length: number,
+  { formatValue }: TextContext,
+): string {
+  if (kind === 'invoke') return `invokes ${formatValue(detail, length)}`
+  if (kind === 'note') return formatNote(String(detail))
+  if (kind === 'output') return `outputs ${formatOutput(detail, length, formatValue)}`
+  const { outcome, output } = detail as { readonly outcome: string; readonly output: unknown }
+  const verb = outcome === 'ok' ? 'returns' : 'fails'
+  return `its operation ${verb}${output === undefined ? '' : ` ${formatValue(output, length)}`}`
+}
