@@ -53,7 +53,8 @@ export function keepInterpreted(location: Debugger.Location): void {
   post('Debugger.getPossibleBreakpoints', { start: location, restrictToFunction: true })
 }
 
-function enableDebugger(): void {
+/** Under coverage it stays on, so that the end of another session discards no counters. */
+export function enableDebugger(): void {
   post('Debugger.enable', { maxScriptsCacheSize: 0 })
   watchForIdle()
 }
@@ -65,7 +66,7 @@ function watchForIdle(): void {
   countIdlePromises()
 }
 
-function isCoverageOn(): boolean {
+export function isCoverageOn(): boolean {
   return Boolean(process.env.NODE_V8_COVERAGE || jestFile?.hasV8Coverage || isVitestCoverageOn())
 }
 
