@@ -109,7 +109,7 @@ export function explainFailure(
     text(palette = plainPalette, saved) {
       const [headline, ...rest] = listSections(explanation, full)
       const recording = recordRun(restrictToProperty(scenario, property), record.plan)
-      const link = linkToViewer(explanation, recording, {
+      const link = linkToViewer(scenario, explanation, recording, {
         scenario: record.scenario,
         key: `${scenario.title} ${property} ${record.hash}`,
         userFiles: listLoadedFiles(),

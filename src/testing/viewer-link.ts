@@ -9,6 +9,7 @@ import type { Recording } from '../explore/recording/recording.ts'
 import { reportedProgramFiles } from '../programs/describe/call-sites.ts'
 import { renderReportHtml } from '../runner/reports/report-page.ts'
 import { toViewerExplanation } from '../runner/reports/viewer-explanation.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 
 interface TestReport {
   readonly scenario: string
@@ -21,6 +22,7 @@ interface TestReport {
 
 /** Writes the HTML report of a test's failure, and returns a line that links to it. */
 export function linkToViewer(
+  scenario: Scenario,
   explanation: Explanation,
   recording: Recording,
   { key, userFiles, ...origin }: TestReport,
@@ -34,6 +36,7 @@ export function linkToViewer(
       recording,
       { engine: version, ...origin, commands: [], told },
       null,
+      { explained: { scenario, explanation } },
     )
     const folder = getReportFolder()
     const path = join(folder, `${basename(origin.scenario)}-${digest(key)}.html`)

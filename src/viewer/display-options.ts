@@ -15,11 +15,15 @@ export type Panel = keyof typeof panelTitles
 
 export const panels = Object.keys(panelTitles) as Panel[]
 
-/** Lists the panels that are not empty. States and branches need the scenario's code. */
-export function listPanels(isLive: boolean, { history, charts }: Recording): Panel[] {
+/** Lists the panels that are not empty. Branches need the scenario's code. */
+export function listPanels(
+  isLive: boolean,
+  hasRecordedStates: boolean,
+  { history, charts }: Recording,
+): Panel[] {
   const isFilled: Record<Panel, boolean> = {
     cluster: isLive || charts !== undefined,
-    state: isLive,
+    state: isLive || hasRecordedStates,
     events: true,
     why: true,
     branch: isLive,

@@ -1,6 +1,7 @@
 import { useSignalEffect } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
+import { listStepLocations } from '../explore/recording/step-locations.ts'
 import { BranchBanner } from './controls/branch-banner.tsx'
 import { Help } from './controls/help.tsx'
 import { PlaybackControls } from './controls/playback-controls.tsx'
@@ -51,12 +52,11 @@ export function Page({
   )
 }
 
-function TraceScreen({ viewer: { steps, currentStep, embedded, runs } }: { viewer: Viewer }) {
-  const step = steps[currentStep.value ?? -1]
-  // The step that throws began elsewhere, as after a sleep.
-  const thrownAt = step?.reasons.includes('violation')
-    ? embedded.origin.told!.overview.source
-    : null
+function TraceScreen({ viewer }: { viewer: Viewer }) {
+  const { steps, currentStep, summarySteps, summaryIndexes, runs } = viewer
+  const index = currentStep.value ?? -1
+  const inSummary = summarySteps[summaryIndexes.value.get(index) ?? -1]
+  const locations = [inSummary ?? [], steps[index] ?? []].flat().flatMap(listStepLocations)
   return (
     <>
       <BranchBanner />
@@ -66,8 +66,8 @@ function TraceScreen({ viewer: { steps, currentStep, embedded, runs } }: { viewe
           <Diagram />
           <PlaybackControls />
           {/* The lanes of a branch take the room of the source. */}
-          {runs.branchRun.value === null && (
-            <SourcePane location={thrownAt ?? step?.source ?? null} />
+          {runs.branchRun.value === null && index >= 0 && (
+            <SourcePane key={index} locations={locations} />
           )}
         </div>
         <SidePanel />

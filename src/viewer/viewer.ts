@@ -124,7 +124,12 @@ export class Viewer {
     this.hasSummary = this.summarySteps.length > 0
     if (this.hasSummary)
       this.selectedSummaryStep.value = findOpeningStep(embedded.origin.told!.overview)
-    this.panels = listPanels(embedded.live !== null, this.runs.original.recording)
+    const hasRecordedStates = Boolean(this.runs.explained?.nodesWithFields.size)
+    this.panels = listPanels(
+      embedded.live !== null,
+      hasRecordedStates,
+      this.runs.original.recording,
+    )
     this.display.panel.value = this.panels[0]!
     this.showSummary()
     effect(() => {

@@ -127,6 +127,12 @@ interface AnnotateOptions {
   readonly hash?: string
   /** If given, steps are compared with those of their bases. */
   readonly findBase?: BaseFinder | undefined
+  /** Called after each event in which a node ran, before any node runs again. */
+  readonly afterEvent?: (
+    event: number,
+    instances: readonly NodeInstance[],
+    describers: ReadonlyMap<string, EventDescriber | undefined>,
+  ) => void
 }
 
 /**
@@ -443,6 +449,7 @@ class Annotator implements Interceptor {
         this.comparisons.set(index, unknownComparisons.generator)
     }
     for (const [node, index] of lastHandled) {
+      this.options.afterEvent?.(index, this.simulation.hosts, this.describers)
       const before = this.snapshots.get(node)
       const { state, spec } = this.instances.get(node)!
       this.roles.set(index, describeRole(node, state, spec.definition.lane))

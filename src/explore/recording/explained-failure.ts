@@ -2,9 +2,7 @@ import { equal } from '../../simulator/data/equal.ts'
 import type { Explanation } from '../explain/explain.ts'
 import type { Recording } from './recording.ts'
 import type { ExplainedFailure } from './report-origin.ts'
-
-/** A location in a step's text, such as that of a program's call: `(server.ts:31)`. */
-const quotedLocation = /(?<=\()[\w.-]+\.[cm]?[jt]sx?:\d+(?=\))/
+import { listStepLocations } from './step-locations.ts'
 
 /**
  * Selects what the viewer shows of an explanation, except the source of its steps.
@@ -34,7 +32,7 @@ export function toExplainedFailure(
     events,
     at,
     text,
-    source: source ?? quotedLocation.exec(text)?.[0] ?? null,
+    source: listStepLocations({ source, text })[0] ?? null,
     reasons,
     entries,
   }))

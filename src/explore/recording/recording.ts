@@ -13,6 +13,7 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Run, Simulation } from '../../simulator/simulation/simulation.ts'
 import type { SentMessage } from '../../simulator/simulation/transport/pinned-network.ts'
 import { eventKinds, type Journal } from '../../simulator/trace/journal.ts'
+import type { Annotations } from './annotations.ts'
 
 /** A node's description in a recording. */
 export interface RecordedNode {
@@ -73,6 +74,8 @@ export interface Recording {
   readonly details: readonly unknown[]
   /** How many entries the journal has after the start, and after each step of the simulation. */
   readonly steps: readonly number[]
+  /** @internal Only for the explained run of a page without code. */
+  readonly annotations?: Annotations
 }
 
 const recordingFormat = 'lightcone-recording/1'

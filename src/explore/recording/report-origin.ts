@@ -25,12 +25,8 @@ export interface FailureStep extends CausalTraceLine {
   readonly entries: readonly string[]
 }
 
-/** The code around a source location. Line numbers start at 1. */
-export interface SourceExcerpt {
-  readonly line: number
-  readonly firstLine: number
-  readonly lines: readonly string[]
-}
+/** Lines of code, by the file's name in a location and by line number, which starts at 1. */
+export type SourceExcerpts = Record<string, Record<number, string>>
 
 /** A shrunk failure: its plan (faults, operations and delays) and the events that lead to it. */
 export interface ExplainedFailure {
@@ -52,8 +48,8 @@ export interface ExplainedFailure {
   /** All that each database ran. */
   readonly commands: readonly { readonly node: string; readonly lines: readonly string[] }[]
   readonly steps: readonly FailureStep[]
-  /** The code of the steps, by their `source`. */
-  readonly sources: Readonly<Record<string, SourceExcerpt>>
+  /** The code of the steps. */
+  readonly sources: SourceExcerpts
 }
 
 /** Provenance data embedded in an HTML report. */

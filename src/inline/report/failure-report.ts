@@ -210,7 +210,7 @@ function createError(
     ...formatExplanationHints(explanation, options, 'options'),
     ...(shouldSave && outerProperty ? [unsavedNote] : []),
     ...saveExplained(scenario, files, explanation, failure),
-    linkToViewer({ ...explanation, overview: summaryData }, recording, {
+    linkToViewer(scenario, { ...explanation, overview: summaryData }, recording, {
       scenario: outerProperty?.reportName ?? files.name,
       key: files.reportKey,
       userFiles: [files.testFile, ...listLoadedFiles(), ...(stuckAt ? [stuckAt.path] : [])],

@@ -1,28 +1,57 @@
 import { gzipSync } from 'node:zlib'
 import { version } from '../../corpus/version.ts'
+import type { Explanation } from '../../explore/explain/explain.ts'
 import type { Recording } from '../../explore/recording/recording.ts'
 import type { ReportOrigin } from '../../explore/recording/report-origin.ts'
 import { serialize } from '../../simulator/data/serialize.ts'
 import { escapeMarkup } from '../../simulator/kernel/markup.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { annotateRecording } from './annotation-recorder.ts'
 import { readProtocolViews, readViewerAsset } from './page-assets.ts'
+import { createWithoutCredentials, toBase64 } from './page-credentials.ts'
 
 interface ReportExtras {
   /** The run of the shrunk failure, if it differs from the main recording. */
   readonly shrunk?: Recording | null
   /** Whether the report may connect to its server for live reload. */
   readonly isServed?: boolean
+  /** The failure. A page without code reruns it, to record its states and logs. */
+  readonly explained?: { readonly scenario: Scenario; readonly explanation: Explanation } | null
+  /** Progress counters read by the watchdog. */
+  readonly vitals?: Int32Array
 }
 
 /**
  * Renders a self-contained HTML report: the viewer, the recordings and, if available, the
  * scenario's code. `origin` describes the run's source: lightcone version (`engine`), scenario and
- * commands.
+ * commands. A page with code keeps its credentials, because it reruns the scenario.
  */
 export function renderReportHtml(
   recording: Recording,
   origin: ReportOrigin,
   code: string | null,
-  { shrunk = null, isServed = false }: ReportExtras = {},
+  { shrunk = null, isServed = false, explained, vitals }: ReportExtras = {},
+): string {
+  const data = { origin, recording, shrunk }
+  if (code !== null) return renderViewer(data, code, isServed)
+  const annotate = (run: Recording) =>
+    explained ? annotateRecording(explained.scenario, explained.explanation, run, vitals) : run
+  const annotated = createWithoutCredentials(() =>
+    shrunk ? { ...data, shrunk: annotate(shrunk) } : { ...data, recording: annotate(recording) },
+  )
+  return renderViewer(annotated, null, isServed)
+}
+
+interface ReportData {
+  readonly origin: ReportOrigin
+  readonly recording: Recording
+  readonly shrunk: Recording | null
+}
+
+function renderViewer(
+  { origin, recording, shrunk }: ReportData,
+  code: string | null,
+  isServed: boolean,
 ): string {
   const data = `<script type="application/json" id="lightcone-origin">${escapeJson(serialize(origin))}</script>
 <script type="application/gzip" id="lightcone-recording">${compress(recording)}</script>
@@ -71,8 +100,6 @@ ${views.map(({ script }) => `<script>${escapeScript(script)}</script>\n`).join('
 }
 
 function compress(recording: Recording): string {
-  const toBase64 = ({ buffer, byteOffset, byteLength }: DataView) =>
-    Buffer.from(buffer, byteOffset, byteLength).toString('base64')
   return gzipSync(serialize(recording, { toBase64 })).toString('base64')
 }
 

@@ -68,7 +68,9 @@ export async function runAndRenderReport(
     notLive: problem,
     told: failure,
   }
-  return { html: renderReportHtml(recording, origin, code, { shrunk, isServed }), problem }
+  const explained = explanation && { scenario, explanation }
+  const html = renderReportHtml(recording, origin, code, { shrunk, isServed, explained, vitals })
+  return { html, problem }
 }
 
 /** A scenario with parameters may have other nodes for other values. */

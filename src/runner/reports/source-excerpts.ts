@@ -1,12 +1,15 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, resolve, sep } from 'node:path'
 import { isFile } from '../../corpus/project.ts'
-import type { SourceExcerpt } from '../../explore/recording/report-origin.ts'
+import type { SourceExcerpts } from '../../explore/recording/report-origin.ts'
+import { splitLocation } from '../../explore/recording/step-locations.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { libraryRoot } from '../package-paths.ts'
 
 /** A location usually marks the start of a handler, so most of the context comes after it. */
-const [linesBefore, linesAfter] = [6, 30]
+const libraryContext = { before: 6, after: 30 }
+/** A user's method is read together with the rest of its class. */
+const userContext = { before: 150, after: 150 }
 /** Longer lines, as in minified code, are cut. */
 const lineLengthMax = 200
 
@@ -14,33 +17,29 @@ const lineLengthMax = 200
 const libraryPrefix = 'lightcone/'
 
 /**
- * Reads the code around locations such as `lock.ts:12`, by location. Locations whose file cannot be
+ * Reads the code around locations such as `lock.ts:12`. Locations whose file cannot be
  * found are left out.
  * @param userFiles The scenario's files, among which a bare file name is looked up.
  */
 export function readSourceExcerpts(
   locations: Iterable<string>,
   userFiles: readonly string[],
-): Record<string, SourceExcerpt> {
+): SourceExcerpts {
   const linesByPath = new Map<string, readonly string[]>()
-  const excerpts: Record<string, SourceExcerpt> = {}
+  const excerpts: SourceExcerpts = {}
   for (const location of new Set(locations)) {
-    const [, path, lineText] = /^(.+?):(\d+)(?::\d+)?$/.exec(location) ?? []
-    if (path === undefined) continue
+    const { file, line } = splitLocation(location)
     const all = getOrCreate(
       linesByPath,
-      path,
-      () => readSource(path, userFiles)?.split(/\r?\n/) ?? [],
+      file,
+      () => readSource(file, userFiles)?.split(/\r?\n/) ?? [],
     )
-    const line = Number(lineText)
-    if (line > all.length) continue
-    const firstLine = Math.max(1, line - linesBefore)
-    const lines = all.slice(firstLine - 1, line + linesAfter)
-    excerpts[location] = {
-      line,
-      firstLine,
-      lines: lines.map((text) => text.slice(0, lineLengthMax)),
-    }
+    if (line === 0 || line > all.length) continue
+    const { before, after } = file.startsWith(libraryPrefix) ? libraryContext : userContext
+    const last = Math.min(all.length, line + after)
+    excerpts[file] ??= {}
+    for (let number = Math.max(1, line - before); number <= last; number++)
+      excerpts[file][number] = all[number - 1]!.slice(0, lineLengthMax)
   }
   return excerpts
 }

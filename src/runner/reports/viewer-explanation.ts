@@ -3,6 +3,7 @@ import type { Explanation } from '../../explore/explain/explain.ts'
 import { toExplainedFailure } from '../../explore/recording/explained-failure.ts'
 import type { Recording } from '../../explore/recording/recording.ts'
 import type { ExplainedFailure } from '../../explore/recording/report-origin.ts'
+import { listStepLocations } from '../../explore/recording/step-locations.ts'
 import { findThrowingFrame } from '../../simulator/trace/violation-text.ts'
 import { readSourceExcerpts } from './source-excerpts.ts'
 
@@ -16,9 +17,10 @@ export function toViewerExplanation(
   userFiles: readonly string[],
 ): ExplainedFailure {
   const failure = toExplainedFailure(explanation, recording)
-  const locations = [failure.overview, ...failure.overview.steps, ...failure.steps].flatMap(
-    ({ source }) => source ?? [],
-  )
+  const { overview, steps } = failure
+  const locations = [...overview.steps, ...steps]
+    .flatMap(listStepLocations)
+    .concat(overview.source ?? [])
   const thrownIn = findThrowingFrame(explanation.violation.stack)?.path
   const files = new Set([...userFiles, ...(thrownIn ? [thrownIn] : [])].map(normalize))
   return { ...failure, sources: readSourceExcerpts(locations, [...files]) }

@@ -22,6 +22,10 @@ export interface EventDescriber {
   listLatestChanges?(): readonly Change[]
   /** @internal After the run: the descriptions that later events have changed, by event index. */
   listRevisions?(): readonly (readonly [number, EventDescription])[]
+  /** @internal Copies the node's data outside its state, such as its private fields. */
+  readFields?(): Record<string, unknown>
+  /** @internal Returns what the node has printed since the last call, unless the journal has it. */
+  takeOutput?(): readonly string[]
   /** Describes the delivery of one of this node's messages to a node that has no describer. */
   describeDeliveryAt?(recipient: string, message: unknown): EventDescription | undefined
   /** Lists what the node is waiting for, such as `await fetch(…) at client.js:12`. */

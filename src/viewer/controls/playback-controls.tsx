@@ -1,7 +1,6 @@
 import type { JSX } from 'preact'
 import { formatCount } from '../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
-import { describeEvent } from '../../simulator/trace/transcript.ts'
 import { goToStop } from '../key-bindings.ts'
 import type { StopKind } from '../navigation.ts'
 import { speeds } from '../playback.ts'
@@ -47,7 +46,7 @@ export function PlaybackControls(): JSX.Element {
           min={0}
           max={timeline.length - 1}
           value={cursor}
-          aria-valuetext={`${formatTime(event.at)}, event ${cursor + 1} of ${timeline.length}: ${describeEvent(event)}`}
+          aria-valuetext={`${formatTime(event.at)}, event ${cursor + 1} of ${timeline.length}: ${timeline.describe(cursor)}`}
           onInput={(input) => viewer.select(Number(input.currentTarget.value))}
         />
       </div>

@@ -2,7 +2,6 @@ import type { ReadonlySignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { formatMessage } from '../../simulator/trace/message-text.ts'
-import { describeEvent } from '../../simulator/trace/transcript.ts'
 import { StepMarkers } from '../failure/step-markers.tsx'
 import type { Flight } from '../model/flights.ts'
 import type { Timeline } from '../model/timeline.ts'
@@ -130,7 +129,7 @@ function Tooltip({ scene, hit }: { scene: Scene; hit: Hit }) {
       return [
         entryToX(scene, hit.entry),
         entryToY(scene, hit.entry),
-        `${formatTime(event.at)}  ${describeEvent(event)}`,
+        `${formatTime(event.at)}  ${scene.run.timeline.describe(hit.entry)}`,
       ]
     }
     // A fold is a group of similar messages drawn as one box.

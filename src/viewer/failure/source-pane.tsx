@@ -1,33 +1,51 @@
 import type { JSX } from 'preact'
-import { useEffect, useRef } from 'preact/hooks'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { splitLocation } from '../../explore/recording/step-locations.ts'
+import { Button } from '../controls/button.tsx'
 import { useViewer } from '../viewer-context.ts'
 
-/** The code around a location in the failure's explanation, if the report has it. */
-export function SourcePane({ location }: { location: string | null }): JSX.Element | null {
-  const viewer = useViewer()
+/** The code of a step, at one of its locations or at the failure. Give each step its own `key`. */
+export function SourcePane({ locations }: { locations: readonly string[] }): JSX.Element | null {
+  const failure = useViewer().embedded.origin.told
   const code = useRef<HTMLPreElement>(null)
-  const sources = viewer.embedded.origin.told?.sources ?? {}
-  const excerpt = sources[location ?? '']
-  useEffect(() => {
+  const [chosen, choose] = useState<string>()
+  const failedAt = failure?.overview.source
+  const choices = [...new Set([...locations, failedAt ?? ''])].filter((choice) => {
+    const { file, line } = splitLocation(choice)
+    return failure?.sources[file]?.[line] !== undefined
+  })
+  const location = chosen ?? choices[0]
+  useLayoutEffect(() => {
     const marked = code.current?.querySelector('mark')
-    const firstShown = (marked?.previousElementSibling ?? marked) as HTMLElement | undefined
-    if (firstShown) code.current!.scrollTop = firstShown.offsetTop
+    if (marked) code.current!.scrollTop = marked.offsetTop - code.current!.clientHeight / 4
   }, [location])
-  if (excerpt === undefined) return null
+  if (location === undefined) return null
+  const { file, line: markedLine } = splitLocation(location)
+  const lines = failure!.sources[file]!
+  // The file may have further excerpts, with gaps between them.
+  let first = markedLine
+  while (first - 1 in lines) first--
+  const rows: JSX.Element[] = []
+  for (let line = first; line in lines; line++) {
+    const Line = line === markedLine ? 'mark' : 'span'
+    rows.push(
+      <Line key={line} data-line={line}>
+        {lines[line]}
+      </Line>,
+    )
+  }
   return (
     <section class="source" aria-label="Source">
-      <h2>{location}</h2>
+      <h2>
+        {choices.map((choice) => (
+          <Button key={choice} aria-pressed={choice === location} onClick={() => choose(choice)}>
+            {choice === failedAt ? `✗ ${choice}` : choice}
+          </Button>
+        ))}
+      </h2>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, so the keyboard must reach it */}
       <pre ref={code} tabIndex={0}>
-        {excerpt.lines.map((text, index) => {
-          const line = excerpt.firstLine + index
-          const Line = line === excerpt.line ? 'mark' : 'span'
-          return (
-            <Line key={line} data-line={line}>
-              {text}
-            </Line>
-          )
-        })}
+        {rows}
       </pre>
     </section>
   )

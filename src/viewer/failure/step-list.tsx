@@ -4,6 +4,7 @@ import type { FailureStep } from '../../explore/recording/report-origin.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { Button } from '../controls/button.tsx'
 import { useViewer } from '../viewer-context.ts'
+import { LogLines } from './log-lines.tsx'
 
 /** How much of the next step stays visible below the selected one, in pixels. */
 const nextStepPeek = 56
@@ -24,6 +25,7 @@ export function StepList(): JSX.Element | null {
     list.current!.scrollTop = Math.min(item.offsetTop, Math.max(scrollTop, bottomAligned))
   }, [current])
   if (steps.length === 0) return null
+  const { logsByEntry } = runs.explained!.timeline
   return (
     <nav class="steps" aria-label="Steps to the failure">
       <header>
@@ -32,7 +34,7 @@ export function StepList(): JSX.Element | null {
       </header>
       <ol ref={list}>
         {steps.map((step, index) => (
-          <li key={step.entry} class={step.reasons.join(' ')}>
+          <li key={step.entry} data-reasons={step.reasons.join(' ')}>
             <Button
               aria-current={index === current ? 'step' : undefined}
               title={step.text}
@@ -40,6 +42,7 @@ export function StepList(): JSX.Element | null {
             >
               <StepContent step={step} summaryIndex={viewer.summaryIndexes.value.get(index)} />
             </Button>
+            <LogLines lines={step.events.flatMap((entry) => logsByEntry.get(entry) ?? [])} />
           </li>
         ))}
       </ol>

@@ -33,7 +33,7 @@ export function StepMarkers({ scene }: { scene: Scene }): JSX.Element | null {
       {placed.map(({ index, x, y, reasons }) => (
         <g
           key={index}
-          class={index === current ? 'current' : reasons.join(' ')}
+          {...(index === current ? { class: 'current' } : { 'data-reasons': reasons.join(' ') })}
           transform={`translate(${x} ${y})`}
         >
           <circle r="8" />

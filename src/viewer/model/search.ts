@@ -1,5 +1,4 @@
 import { getOrCreate } from '../../simulator/data/collections.ts'
-import { describeEvent } from '../../simulator/trace/transcript.ts'
 import type { Timeline } from './timeline.ts'
 
 /** The lowercase description of each event, per searched run. */
@@ -15,7 +14,7 @@ export function searchEntries(timeline: Timeline, query: string): number[] {
   )
   const entries = [...timeline.times.keys()]
   const lines = getOrCreate(searchTextCache, timeline, () =>
-    entries.map((entry) => describeEvent(timeline.event(entry)).toLowerCase()),
+    entries.map((entry) => timeline.describe(entry).toLowerCase()),
   )
   return entries.filter((entry) => words.every((word) => lines[entry]!.includes(word)))
 }

@@ -5,6 +5,7 @@ import { type Band, computeBands } from './fault-bands.ts'
 import { createFlightIndex, type FlightIndex } from './flight-index.ts'
 import { type Flight, reconstructFlights } from './flights.ts'
 import { listOperations, type ShownOperation } from './operations.ts'
+import { listNodesWithFields } from './recorded-states.ts'
 import { Timeline } from './timeline.ts'
 
 /** A recording with the derived data that the viewer draws. */
@@ -23,6 +24,8 @@ export interface ShownRun {
   readonly live: LiveScenario | null
   /** Recomputes node states at any step; `null` without the scenario's code. */
   readonly rewinder: Rewinder | null
+  /** The nodes whose fields the recording has. */
+  readonly nodesWithFields: ReadonlySet<string>
 }
 
 /** @param live the scenario with its code, or `null` if only the recording is available */
@@ -43,5 +46,6 @@ export function createShownRun(
     operations: listOperations(timeline),
     live,
     rewinder: live?.rewinder(recording.plan) ?? null,
+    nodesWithFields: listNodesWithFields(recording.annotations),
   }
 }

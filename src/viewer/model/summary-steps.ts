@@ -2,9 +2,9 @@
 
 import type { SummaryStep } from '../../explore/explain/summary/row.ts'
 import type { FailureSummary } from '../../explore/explain/summary/summary-text.ts'
+import { type LogLine, listParticipants } from '../../explore/recording/annotations.ts'
 import type { FailureStep } from '../../explore/recording/report-origin.ts'
-import { formatMessageLabel } from '../../simulator/trace/message-text.ts'
-import type { Flight } from './flights.ts'
+import { groupBy } from '../../simulator/data/collections.ts'
 
 /** Returns the index of the step that is selected at first. */
 export function findOpeningStep({ steps, isLiveness }: FailureSummary): number {
@@ -17,27 +17,21 @@ export function findOpeningStep({ steps, isLiveness }: FailureSummary): number {
   return significant >= 0 ? significant : steps.length - 1
 }
 
-/** Says briefly what a step is, such as `n1 → n2, n3: vote`, and what it changes. */
-export function formatTitle(
-  step: SummaryStep,
-  flights: readonly Flight[],
-): { action: string; effects: string[] } {
-  const { kind, event, node, arrows, label, text } = step
-  const [arrow] = arrows
-  if (kind !== 'step') {
-    const effects = arrows.flatMap(({ to, effect }) => (effect ? `${to}: ${effect}` : []))
-    return { action: step.action ?? text, effects }
-  }
-  if (arrow === undefined)
-    return { action: label === '' || node === null ? text : `${node}: ${label}`, effects: [] }
-  const flight = flights.find(({ end }) => end === event)
-  if (flight === undefined) return { action: text, effects: [] }
-  const route = `${arrow.from} → ${arrows.map(({ to }) => to).join(', ')}`
-  const effect = arrow.isLost ? 'lost' : label
-  return {
-    action: `${route}: ${formatMessageLabel(flight.message)}`,
-    effects: effect === '' ? [] : [effect],
-  }
+/**
+ * Groups log lines by the index of the step that printed them. A line of any other event goes to the
+ * latest step before it, or to -1.
+ */
+export function assignLogs(
+  steps: readonly SummaryStep[],
+  logs: readonly LogLine[],
+): Map<number, LogLine[]> {
+  const owners = new Map<number, number>()
+  for (const [index, step] of steps.entries())
+    for (const event of listParticipants(step).values()) owners.set(event, index)
+  return groupBy(
+    logs,
+    ({ event }) => owners.get(event) ?? steps.findLastIndex((step) => step.event <= event),
+  )
 }
 
 /** Returns the index of the summary's step at an entry, or -1. Of several, the selected one wins. */

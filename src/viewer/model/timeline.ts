@@ -1,8 +1,14 @@
+import { formatEventSummary } from '../../explore/explain/event-text.ts'
+import type { LogLine } from '../../explore/recording/annotations.ts'
 import type { Recording } from '../../explore/recording/recording.ts'
-import { partitionPoint } from '../../simulator/data/collections.ts'
+import { groupBy, partitionPoint } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { EventKind, TraceEvent } from '../../simulator/trace/journal.ts'
 import { isNodeEvent } from '../../simulator/trace/message-order.ts'
+import { describeEvent } from '../../simulator/trace/transcript.ts'
+
+/** In characters. */
+const payloadLength = 100
 
 /** A recording indexed for fast look-up. An "entry" is an index into its event log (`journal`). */
 export class Timeline {
@@ -24,6 +30,7 @@ export class Timeline {
   readonly entrySteps: Int32Array
   /** The entries that each node observed. */
   readonly entriesByNode: readonly (readonly number[])[]
+  readonly logsByEntry: ReadonlyMap<number, readonly LogLine[]>
 
   constructor(recording: Recording) {
     const { journal, nodes, steps } = recording
@@ -47,6 +54,7 @@ export class Timeline {
       if (node >= 0 && isNodeEvent(this.kind(entry))) entriesByNode[node]!.push(entry)
     }
     this.entriesByNode = entriesByNode
+    this.logsByEntry = groupBy(recording.annotations?.logs ?? [], ({ event }) => event)
   }
 
   kind(entry: number): EventKind {
@@ -70,6 +78,16 @@ export class Timeline {
       cause: cause < 0 ? null : cause,
       detail: this.detail(entry),
     }
+  }
+
+  /** An annotated run has the words of its report, and its logs; others have those of a transcript. */
+  describe(entry: number): string {
+    const { annotations } = this.recording
+    const event = this.event(entry)
+    if (annotations === undefined) return describeEvent(event)
+    const logs = this.logsByEntry.get(entry) ?? []
+    const head = annotations.texts.get(entry) ?? formatEventSummary(event, payloadLength)
+    return [head, ...logs.map(({ text }) => text)].join(' > ')
   }
 
   *events(): Generator<TraceEvent> {

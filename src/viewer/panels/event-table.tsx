@@ -4,7 +4,6 @@ import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import { formatCount } from '../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import type { EventKind } from '../../simulator/trace/journal.ts'
-import { describeEvent } from '../../simulator/trace/transcript.ts'
 import { Button } from '../controls/button.tsx'
 import { useViewer } from '../viewer-context.ts'
 
@@ -78,8 +77,12 @@ export function EventTable(): JSX.Element {
                 >
                   <td>{formatTime(event.at)}</td>
                   <td>
-                    <Button tabIndex={isSelected ? 0 : -1} onClick={() => viewer.select(entry)}>
-                      {describeEvent(event)}
+                    <Button
+                      title={timeline.describe(entry)}
+                      tabIndex={isSelected ? 0 : -1}
+                      onClick={() => viewer.select(entry)}
+                    >
+                      {timeline.describe(entry)}
                     </Button>
                   </td>
                 </tr>

@@ -2,10 +2,10 @@ import type { JSX } from 'preact'
 import { formatCount } from '../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
-import { describeEvent } from '../../simulator/trace/transcript.ts'
 import { Button } from '../controls/button.tsx'
+import { findRecordedState } from '../model/recorded-states.ts'
 import { useViewer } from '../viewer-context.ts'
-import { StateTree } from './state-tree.tsx'
+import { NodeState } from './node-state.tsx'
 
 /** Values shown before and after the current one. */
 const contextCount = 4
@@ -58,7 +58,8 @@ function WatchedField() {
  */
 export function StatePanel(): JSX.Element {
   const viewer = useViewer()
-  const { timeline } = viewer.run.value
+  const { timeline, recording, nodesWithFields } = viewer.run.value
+  const { annotations } = recording
   const cursor = viewer.cursor.value
   const event = timeline.event(cursor)
   const states = viewer.nodeStates.value
@@ -67,7 +68,7 @@ export function StatePanel(): JSX.Element {
   return (
     <>
       <p class="event-line">
-        <span class="time">{formatTime(event.at)}</span> {describeEvent(event)}
+        <span class="time">{formatTime(event.at)}</span> {timeline.describe(cursor)}
       </p>
       <p class="compare">
         {comparedEventIndex === null ? (
@@ -98,34 +99,34 @@ export function StatePanel(): JSX.Element {
         )}
       </p>
       <WatchedField />
-      {states === null ? (
-        <p class="empty">
-          This page shows a recording without its code, so there are no states to see.{' '}
-          {viewer.embedded.origin.notLive}
-        </p>
-      ) : (
-        states.map((node, index) => {
-          const before = comparisonStates?.[index]
-          const isSelectedNode = timeline.entryNodes[cursor] === index
-          return (
-            <details key={node.id} class={`node ${isSelectedNode ? 'here' : ''}`} open>
-              <summary>
-                <b>{node.id}</b>
-                {!node.up && <span class="badge bad">down</span>}
-                {node.paused && <span class="badge">paused</span>}
-                {isSelectedNode && <span class="badge accent">here</span>}
-              </summary>
-              <StateTree
-                value={node.state}
-                before={before ? before.state : node.state}
-                watch={(path) => {
-                  viewer.colours.watchedField.value = { node: index, path }
-                }}
-              />
-            </details>
-          )
-        })
+      {states === null && annotations === undefined && (
+        <p class="empty">States were recorded only for the shrunk run.</p>
       )}
+      {recording.nodes.map(({ id }, index) => {
+        const common = { id, badge: timeline.entryNodes[cursor] === index ? 'here' : undefined }
+        if (states !== null)
+          return (
+            <NodeState
+              key={id}
+              {...common}
+              current={states[index]}
+              before={comparisonStates?.[index]}
+              watch={(path) => {
+                viewer.colours.watchedField.value = { node: index, path }
+              }}
+            />
+          )
+        return (
+          nodesWithFields.has(id) && (
+            <NodeState
+              key={id}
+              {...common}
+              current={findRecordedState(annotations!, id, cursor)}
+              before={findRecordedState(annotations!, id, comparedEventIndex ?? cursor - 1)}
+            />
+          )
+        )
+      })}
     </>
   )
 }

@@ -1,5 +1,6 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { omission } from '../../explore/recording/annotations.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { listNamedChildren } from '../../simulator/trace/named-children.ts'
 import { fitIfDense } from '../../simulator/trace/print-budget.ts'
@@ -40,8 +41,16 @@ function Fields({ value, before, path, ancestors, watch }: FieldsProps) {
   const previousChildren = listNamedChildren(before) ?? new Map<string, unknown>()
   const children = listNamedChildren(value)!
   const entries = [...children]
-  const removedKeys = [...previousChildren.keys()].filter((key) => !children.has(key))
-  const skipped = showsAll.value || entries.length <= maxItems + 2 ? 0 : entries.length - maxItems
+  // What was not recorded is not known to have changed.
+  const getPrevious = (key: string, part: unknown) =>
+    [key, part, previousChildren.get(key)].includes(omission) ? part : previousChildren.get(key)
+  const removedKeys = [...previousChildren.keys()].filter(
+    (key) => !children.has(key) && !children.has(omission) && key !== omission,
+  )
+  const skipped =
+    showsAll.value || path.length === 0 || entries.length <= maxItems + 2
+      ? 0
+      : entries.length - maxItems
   return (
     <>
       {skipped > 0 && (
@@ -60,7 +69,7 @@ function Fields({ value, before, path, ancestors, watch }: FieldsProps) {
         <Field
           key={key}
           value={part}
-          before={previousChildren.get(key)}
+          before={getPrevious(key, part)}
           path={[...path, key]}
           ancestors={[...ancestors, value]}
           watch={watch}
@@ -115,7 +124,7 @@ function Field(props: FieldsProps) {
       <details open={isChanged || path.length < 2}>
         <summary>
           <span class="key">{path.at(-1)}</span>{' '}
-          <span class="count">{Array.isArray(value) ? `[${count}]` : `{${count}}`}</span>
+          <span class="count">{formatSize(value, count)}</span>
         </summary>
         <ul>
           <Fields {...props} />
@@ -123,6 +132,11 @@ function Field(props: FieldsProps) {
       </details>
     </li>
   )
+}
+
+function formatSize(value: unknown, count: number): string {
+  if (value instanceof Map && value.has(omission)) return `(the last ${count - 1})`
+  return Array.isArray(value) ? `[${count}]` : `{${count}}`
 }
 
 function Leaf({ value, before }: { value: unknown; before: unknown }) {

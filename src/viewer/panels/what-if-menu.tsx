@@ -1,6 +1,5 @@
 import type { JSX } from 'preact'
 import { formatTime } from '../../simulator/kernel/time.ts'
-import { describeEvent } from '../../simulator/trace/transcript.ts'
 import { Button } from '../controls/button.tsx'
 import { PopupMenu } from '../controls/popup-menu.tsx'
 import { describeFlight } from '../diagram/overlay.tsx'
@@ -81,7 +80,7 @@ export function WhatIfMenu(): JSX.Element | null {
 }
 
 function describeTarget(run: ShownRun, target: MenuTarget): string {
-  if (target.type === 'event') return describeEvent(run.timeline.event(target.entry))
+  if (target.type === 'event') return run.timeline.describe(target.entry)
   if (target.type === 'flight') return describeFlight(run.timeline, target.flight).split('\n')[0]!
   return run.recording.nodes[target.node]?.id ?? ''
 }

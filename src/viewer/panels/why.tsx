@@ -5,7 +5,7 @@ import { describeTimedFault } from '../../simulator/faults/describe.ts'
 import { parseFrames } from '../../simulator/kernel/stack-frames.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { formatQuantity } from '../../simulator/metrics/format-quantity.ts'
-import { describeEvent } from '../../simulator/trace/transcript.ts'
+import { getErrorText } from '../../simulator/trace/violation-text.ts'
 import { Button } from '../controls/button.tsx'
 import { ConeRelation } from '../model/cone.ts'
 import { useViewer } from '../viewer-context.ts'
@@ -33,9 +33,7 @@ export function Why(): JSX.Element {
       {explanation && <FailureExplanation failure={explanation} />}
       <PlanScript />
       {notLive !== null && (
-        <p>
-          Node states and what-if changes need the scenario's code, which this page lacks. {notLive}
-        </p>
+        <p>What-if changes need the scenario's code, which this page lacks. {notLive}</p>
       )}
       <section>
         <h3>Its causes</h3>
@@ -72,7 +70,7 @@ export function Why(): JSX.Element {
                   class={entry === viewer.cursor.value ? 'chosen' : ''}
                   onClick={() => viewer.select(entry)}
                 >
-                  <span class="time">{formatTime(event.at)}</span> {describeEvent(event)}
+                  <span class="time">{formatTime(event.at)}</span> {timeline.describe(entry)}
                 </Button>
               </li>
             )
@@ -151,18 +149,23 @@ function Properties() {
     timeline.length - 1
   return (
     <ul class="properties" aria-label="Properties">
-      {recording.violations.map(({ property, node, at, message, stack }) => (
-        <li key={property} class="violated">
-          <Button onClick={() => viewer.select(findViolationEventIndex(property))}>
-            <b>✗ {property}</b>
-            <small>
-              violated{node === null ? '' : ` at ${node}`} after {formatTime(at)}
-            </small>
-          </Button>
-          <pre>{message}</pre>
-          {stack && <pre>{formatUserFrames(stack)}</pre>}
-        </li>
-      ))}
+      {recording.violations.map(({ property, node, at, message, stack }) => {
+        const entry = findViolationEventIndex(property)
+        const thrown = recording.annotations?.texts.get(entry)
+        return (
+          <li key={property} class="violated">
+            <Button onClick={() => viewer.select(entry)}>
+              <b>{thrown ?? `✗ ${property}`}</b>
+              <small>
+                {thrown ? '' : `violated${node === null ? '' : ` at ${node}`} `}
+                after {formatTime(at)}
+              </small>
+            </Button>
+            <pre>{thrown ? getErrorText({ message }) : message}</pre>
+            {stack && <pre>{formatUserFrames(stack)}</pre>}
+          </li>
+        )
+      })}
       {recording.properties
         .filter(({ violated }) => !violated)
         .map(({ name, type, exercised, measured }) => (
@@ -194,9 +197,11 @@ function FailureExplanation({
   failure: ExplainedFailure
 }) {
   const viewer = useViewer()
-  const { showsExplainedRun, run, cursor } = viewer
+  const { showsExplainedRun, runs, cursor } = viewer
   const isShown = showsExplainedRun.value
-  const { timeline } = run.value
+  const { timeline, recording } = runs.explained!
+  // The causal trace describes a thrown error as a violation and a crash.
+  const violation = timeline.listEntries('violation')[0]!
   return (
     <section class="explanation">
       <h3>{plan === null ? 'What happens' : 'The same failure, shrunk'}</h3>
@@ -236,7 +241,7 @@ function FailureExplanation({
               }}
             >
               {isShown && <span class="time">{formatTime(timeline.times[entry] ?? 0)} </span>}
-              {text}
+              {(entry >= violation && recording.annotations?.texts.get(entry)) || text}
             </Button>
           </li>
         ))}

@@ -1,17 +1,18 @@
 import type { JSX } from 'preact'
-import { useMemo, useRef } from 'preact/hooks'
+import { useMemo } from 'preact/hooks'
 import { createSummaryDiagram } from '../../explore/diagram/summary-diagram.ts'
 import type { FailureSummary } from '../../explore/explain/summary/summary-text.ts'
 import type { ExplainedFailure } from '../../explore/recording/report-origin.ts'
+import { listStepLocations } from '../../explore/recording/step-locations.ts'
 import { SourcePane } from '../failure/source-pane.tsx'
-import { findOpeningStep } from '../model/summary-steps.ts'
 import { useViewer } from '../viewer-context.ts'
 import { SpaceTimeDiagram } from './space-time-diagram.tsx'
+import { StepFields } from './step-fields.tsx'
 import { SummarySteps } from './summary-steps.tsx'
 
-/** The first screen of a failure: the steps of its summary, their diagram, and the source. */
+/** The first screen of a failure: its steps and their diagram, with one step's source and fields. */
 export function SummaryScreen({
-  failure: { overview, sources },
+  failure: { overview },
 }: {
   failure: ExplainedFailure
 }): JSX.Element {
@@ -25,32 +26,23 @@ export function SummaryScreen({
   const selected = viewer.selectedSummaryStep
   const index = selected.value ?? -1
   const step = steps[index]
-  // The screen opens with the failed assertion. Later, only the last step shows it: that step
-  // throws, but may have begun elsewhere, as after a sleep.
-  const isOpening = useRef(true)
-  isOpening.current &&= index === findOpeningStep(overview)
-  const isAtViolation =
-    (isOpening.current || index === steps.length - 1) && step?.departure === undefined
-  const preferred = isAtViolation ? [overview, step] : [step, overview]
-  const location = [...preferred, ...steps.toReversed()].find(
-    (each) => sources[each?.source ?? ''],
-  )?.source
-  const toggle = (clicked: number) => {
-    selected.value = clicked === index ? null : clicked
+  const select = (clicked: number) => {
+    selected.value = clicked
   }
   return (
     <main class="summary-screen">
       <Introduction summary={overview} />
       <div class="stage">
-        <SummarySteps steps={steps} ending={ending} selected={selected.value} onSelect={toggle} />
-        <SourcePane location={location ?? null} />
+        <SummarySteps steps={steps} ending={ending} selected={selected.value} onSelect={select} />
+        <SourcePane key={index} locations={step ? listStepLocations(step) : []} />
       </div>
       <div class="stage">
         <SpaceTimeDiagram
           diagram={diagram}
           selectedStep={step === undefined ? undefined : index + 1}
-          onSelect={(number) => toggle(number - 1)}
+          onSelect={(number) => select(number - 1)}
         />
+        {step && <StepFields step={step} />}
       </div>
     </main>
   )

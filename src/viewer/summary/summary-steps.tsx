@@ -4,25 +4,27 @@ import { formatRoundedTime } from '../../explore/explain/event-text.ts'
 import type { SummaryStep } from '../../explore/explain/summary/row.ts'
 import { formatSource } from '../../explore/explain/summary/summary-text.ts'
 import { Button } from '../controls/button.tsx'
-import { formatTitle } from '../model/summary-steps.ts'
+import { LogLines } from '../failure/log-lines.tsx'
+import { assignLogs } from '../model/summary-steps.ts'
 import { useViewer } from '../viewer-context.ts'
 import { reveal } from './reveal.ts'
 
 interface SummaryStepsProps {
   readonly steps: readonly SummaryStep[]
   readonly ending: readonly string[]
-  /** The index of the step whose details are shown. */
   readonly selected: number | null
   readonly onSelect: (index: number) => void
 }
 
-/** A title for each step of a summary, with the details of the selected one. */
+/** The steps of a summary as its text has them, with the logs. Only the selected step is never cut. */
 export function SummarySteps({
   steps,
   ending,
   selected,
   onSelect,
 }: SummaryStepsProps): JSX.Element {
+  const viewer = useViewer()
+  const logs = assignLogs(steps, viewer.runs.explained!.recording.annotations?.logs ?? [])
   const section = useRef<HTMLElement>(null)
   useLayoutEffect(() => {
     const item = section.current!.querySelector('[aria-current]')
@@ -34,6 +36,7 @@ export function SummarySteps({
   }, [selected])
   return (
     <section ref={section} class="summary-steps" aria-label="Summary">
+      <LogLines lines={logs.get(-1)} />
       <ol>
         {steps.map((step, index) => (
           <li
@@ -41,13 +44,26 @@ export function SummarySteps({
             class={step.departure !== undefined ? 'is-marked' : step.isFault ? 'is-fault' : ''}
             aria-current={index === selected ? 'step' : undefined}
           >
-            <Button aria-expanded={index === selected} onClick={() => onSelect(index)}>
+            <Button onClick={() => onSelect(index)}>
               <span class="step-number">{index + 1}</span>
               <time>{formatRoundedTime(step.at)}</time>
-              <StepTitle step={step} />
+              <StepHead step={step} />
               {step.departure !== undefined && <b>◆ differs</b>}
             </Button>
-            {index === selected && <StepDetails step={step} />}
+            <div class="step-details">
+              {step.clauses?.slice(1).map((detail, position) => (
+                <span key={position} class="step-detail">
+                  {detail}
+                </span>
+              ))}
+              {index === selected && step.departure !== undefined && <b>◆ {step.departure}</b>}
+              <LogLines lines={logs.get(index)} />
+              {index === selected && (
+                <Button class="link" onClick={() => viewer.showInTrace(step.event)}>
+                  Show in the trace
+                </Button>
+              )}
+            </div>
           </li>
         ))}
       </ol>
@@ -58,36 +74,12 @@ export function SummarySteps({
   )
 }
 
-function StepTitle({ step }: { step: SummaryStep }) {
-  const { action, effects } = formatTitle(step, useViewer().runs.explained!.flights)
+function StepHead({ step }: { step: SummaryStep }) {
   return (
-    <span class="step-title">
-      <span class="step-action">{action}</span>
-      {effects.map((effect) => (
-        <span key={effect} class="step-effect">
-          {effect}
-        </span>
-      ))}
-      {step.repetition && !action.endsWith(step.repetition) && <small>{step.repetition}</small>}
+    <span class="step-head">
+      {step.clauses?.[0] ?? step.text}
+      {step.repetition && ` ${step.repetition}`}
+      <small>{formatSource(step)}</small>
     </span>
-  )
-}
-
-function StepDetails({ step }: { step: SummaryStep }) {
-  const viewer = useViewer()
-  const { event, text, clauses = [text], departure } = step
-  return (
-    <div class="step-details">
-      {departure !== undefined && <b>◆ {departure}</b>}
-      {clauses.map((clause) => (
-        <span key={clause}>{clause}</span>
-      ))}
-      <span>
-        <Button class="link" onClick={() => viewer.showInTrace(event)}>
-          Show in the trace
-        </Button>
-        <small>{formatSource(step)}</small>
-      </span>
-    </div>
   )
 }

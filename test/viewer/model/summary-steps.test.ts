@@ -1,12 +1,10 @@
 import { always, cluster, defineNode, explain, ms, planOf, scenario } from 'lightcone'
 import { expect, it } from 'vitest'
 import { createSummaryDiagram } from '../../../src/explore/diagram/summary-diagram.ts'
-import { liveScenario } from '../../../src/explore/recording/live-scenario.ts'
-import { createShownRun } from '../../../src/viewer/model/shown-run.ts'
 import {
+  assignLogs,
   findOpeningStep,
   findSummaryStep,
-  formatTitle,
   matchSummarySteps,
 } from '../../../src/viewer/model/summary-steps.ts'
 
@@ -47,7 +45,7 @@ it("a step of the trace that stands for several of the summary has the selected 
   expect([...matchSummarySteps(trace, summary, 2)]).toEqual([[1, 2]])
 })
 
-it('the list and the diagram hide no long change or output behind a timestamp or a counter', () => {
+it('the diagram hides no long change or output behind a timestamp or a counter', () => {
   const worker = defineNode('worker', {
     initial: () => ({ steps: 0, renewedAt: 0, owned: {}, isDone: false }),
     boot: (_state, ctx) => ctx.after(ms(1), 'balance'),
@@ -72,12 +70,17 @@ it('the list and the diagram hide no long change or output behind a timestamp or
   })
   const holds = [always('idle', worker, (all) => !all.some(({ isDone }) => isDone))]
   const world = scenario({ title: 'Shards', nodes: cluster(2, worker()), until: ms(100), holds })
-  const { overview, plan } = explain(world, planOf(world, 1), 'idle')
-  const { flights } = createShownRun('', liveScenario(world, null).record(plan), null)
-  const titles = overview.steps.map((step) => formatTitle(step, flights))
+  const { overview } = explain(world, planOf(world, 1), 'idle')
   const notes = createSummaryDiagram(overview.steps, [], []).notes.map(({ label }) => label)
-  for (const texts of [notes, titles.flatMap(({ action, effects }) => [action, ...effects])]) {
-    expect(texts.join()).toContain('owned.shard = {epoch: 1, offset: null, isDraining: false}')
-    expect(texts.join()).toContain('timeout balance: steps: 0 → 1; outputs balances')
-  }
+  expect(notes.join()).toContain('owned.shard = {epoch: 1, offset: null, isDraining: false}')
+  expect(notes.join()).toContain('timeout balance: steps: 0 → 1; outputs balances')
+})
+
+it('a log line goes to the call whose reply printed it, or else to the step before it', () => {
+  const steps = [
+    { event: 2, node: 'a', arrows: [{ to: 'a', ended: { event: 9 } }] },
+    { event: 5, node: 'b', arrows: [] },
+  ]
+  const logs = [1, 7, 9].map((event) => ({ event }))
+  expect([...assignLogs(steps, logs).keys()]).toEqual([-1, 1, 0])
 })

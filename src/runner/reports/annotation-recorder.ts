@@ -1,0 +1,163 @@
+// A page without the scenario's code cannot recompute states, so one more run records them, with the
+// logs and the words of the report. States are always read around the steps of the summary, and after
+// the other events until a budget is spent.
+
+import {
+  annotateRun,
+  handlerKinds,
+  type RecordedEvent,
+} from '../../explore/explain/causal-trace.ts'
+import { removeColors, truncateLine } from '../../explore/explain/event-text.ts'
+import type { Explanation } from '../../explore/explain/explain.ts'
+import type { SummaryStep } from '../../explore/explain/summary/row.ts'
+import {
+  type Annotations,
+  type LogLine,
+  listParticipants,
+  omission,
+  type RecordedState,
+} from '../../explore/recording/annotations.ts'
+import type { Recording } from '../../explore/recording/recording.ts'
+import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
+import { getOrCreate, partitionPoint, sumBy } from '../../simulator/data/collections.ts'
+import { withDeclaredContents } from '../../simulator/data/hidden-state.ts'
+import type { Fields } from '../../simulator/data/kind.ts'
+import { deserialize, serialize } from '../../simulator/data/serialize.ts'
+import { pluralize } from '../../simulator/kernel/number-format.ts'
+import type { EventDescriber } from '../../simulator/node/event-describer.ts'
+import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
+import { hideCredentials } from '../../simulator/trace/credentials.ts'
+import { trimState } from './trimmed-state.ts'
+
+/** In characters: one state, the states around all steps, and those after other events. */
+const stateLengthMax = 20_000
+const stepStatesLengthMax = 2_000_000
+const otherStatesLengthMax = 300_000
+const eventTextLengthMax = 200
+const logLengthMax = 2_000
+/** The lines to keep of one event, and of all events that are not steps. */
+const logsPerEventMax = 20
+const otherLogsMax = 500
+
+/** Returns the recording of an explained run with its annotations, unless the run does not repeat. */
+export function annotateRecording(
+  scenario: Scenario,
+  { plan, hash, violation, overview }: Explanation,
+  recording: Recording,
+  vitals?: Int32Array,
+): Recording {
+  const { kind, kinds } = recording.journal
+  const handled = [...kind.keys()].filter((event) => handlerKinds.has(kinds[kind[event]!]!))
+  const required = listRequiredStates(overview.steps, handled, recording)
+  const requiredCount = sumBy([...required.values()], ({ size }) => size)
+  const stateLength = Math.min(stateLengthMax, stepStatesLengthMax / requiredCount)
+  const indexesByText = new Map<string, number>()
+  const stateIndexes = new Map<number, Map<string, number>>()
+  const logs = new Map<number, LogLine[]>()
+  let otherLength = 0
+  const restricted = restrictToProperty(selectVariant(scenario, plan), violation.property)
+  const { events } = annotateRun(restricted, plan, {
+    hash,
+    vitals,
+    snapshotsAfter: new Set(),
+    afterEvent(event, instances, describers) {
+      const lines = [...describers].flatMap(([node, describer]) =>
+        (describer?.takeOutput?.() ?? []).map((text) => ({ event, node, text })),
+      )
+      if (lines.length > 0) logs.set(event, keepLastLines(lines, logsPerEventMax))
+      for (const instance of instances) {
+        const isRequired = required.get(event)?.has(instance.id)
+        if (!isRequired && otherLength > otherStatesLengthMax) continue
+        const text = serialize(readState(instance, describers.get(instance.id), stateLength))
+        if (!isRequired) otherLength += text.length
+        const index = getOrCreate(indexesByText, text, () => indexesByText.size)
+        getOrCreate(stateIndexes, event, () => new Map()).set(instance.id, index)
+      }
+    },
+  })
+  if (events.length !== kind.length) return recording
+  const annotations: Annotations = {
+    texts: listEventTexts(events),
+    logs: selectLogs([...logs.values()].flat(), required),
+    handled,
+    stateIndexes,
+    states: [...indexesByText.keys()].map((text) => deserialize(text) as RecordedState),
+  }
+  return { ...recording, annotations }
+}
+
+/** By event: the nodes that a step shows after it, or compares with. */
+function listRequiredStates(
+  steps: readonly SummaryStep[],
+  handled: readonly number[],
+  { nodes }: Recording,
+): Map<number, Set<string>> {
+  const required = new Map<number, Set<string>>()
+  const add = (node: string, event: number) => {
+    const latest = handled[partitionPoint(handled, (other) => other <= event) - 1]
+    if (latest !== undefined) getOrCreate(required, latest, () => new Set()).add(node)
+  }
+  for (const step of steps) {
+    for (const { id } of nodes) add(id, step.event)
+    for (const [node, event] of listParticipants(step)) {
+      add(node, event - 1)
+      add(node, event)
+    }
+  }
+  return required
+}
+
+function readState(
+  { up, paused, state, spec }: NodeInstance,
+  describer: EventDescriber | undefined,
+  length: number,
+): RecordedState {
+  // The state of a database's node is only bookkeeping.
+  const own = spec.definition.database === undefined ? withDeclaredContents(state) : {}
+  const fields = describer?.readFields ? addSavedValues(describer.readFields(), own as Fields) : own
+  return { up, paused, state: trimState(hideCredentials(fields), length) }
+}
+
+/** The state of an async node holds only the values of `node.save`. */
+function addSavedValues(fields: Fields, { saved }: Fields): Fields {
+  if (Object.keys(saved ?? {}).length === 0) return fields
+  return { ...fields, ['saved' in fields ? 'node.save' : 'saved']: saved }
+}
+
+function listEventTexts(events: readonly RecordedEvent[]): Map<number, string> {
+  const texts = new Map<number, string>()
+  for (const { event, description } of events) {
+    const { index, kind, node } = event
+    if (description?.text !== undefined)
+      texts.set(index, truncateLine(description.text, eventTextLengthMax))
+    // Only a thrown error has a label. The simulator ends the thrower as if it had crashed.
+    if (kind === 'violation' && description?.label) texts.set(index, `✗ ${description.label}`)
+    if (kind === 'crash' && events[index - 1]?.event.kind === 'violation' && texts.has(index - 1))
+      texts.set(index, `${node} stops after the error`)
+  }
+  return texts
+}
+
+function selectLogs(
+  lines: readonly LogLine[],
+  stepEvents: ReadonlyMap<number, unknown>,
+): LogLine[] {
+  const ofSteps = lines.filter(({ event }) => stepEvents.has(event))
+  const others = lines.filter(({ event }) => !stepEvents.has(event))
+  return [...ofSteps, ...keepLastLines(others, otherLogsMax)]
+    .sort((a, b) => a.event - b.event)
+    .map((line) => {
+      const text = removeColors(line.text)
+      const isLong = text.length > logLengthMax
+      return { ...line, text: isLong ? text.slice(0, logLengthMax) + omission : text }
+    })
+}
+
+function keepLastLines(lines: LogLine[], count: number): LogLine[] {
+  const excess = lines.length - count
+  if (excess <= 1) return lines
+  const text = `${omission} ${pluralize(excess, 'earlier line')}`
+  return [{ ...lines[excess]!, text }, ...lines.slice(excess)]
+}

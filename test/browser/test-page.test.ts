@@ -1,0 +1,150 @@
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
+import type { Browser } from 'playwright-core'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { BuiltCommand } from '../cli/built-command.ts'
+import { findSeriousIssues } from './accessibility.ts'
+import { openChromium } from './page.ts'
+
+let browser: Browser
+let command: BuiltCommand
+beforeAll(async () => {
+  command = new BuiltCommand()
+  command.link('node_modules/lightcone', join(command.main, '../../..'))
+  browser = await openChromium()
+})
+afterAll(async () => {
+  command.remove()
+  await browser.close()
+})
+
+/** Runs a failing inline test, and opens the page that it links to. */
+async function openTestPage(imports: string, body: string) {
+  command.write(
+    'failing.mjs',
+    `import assert from 'node:assert'
+    import { seconds } from 'lightcone'
+    import { simulated } from 'lightcone/inline'
+    ${imports}
+    await simulated({ seeds: 1, corpus: false, until: seconds(20_000) }, async (sim) => {
+      ${body}
+    }).catch(({ message }) => console.log(message))`,
+  )
+  const out = String(execFileSync(process.execPath, ['failing.mjs'], { cwd: command.folder }))
+  const page = await browser.newPage({ offline: true, viewport: { width: 1366, height: 768 } })
+  const errors: Error[] = []
+  page.on('pageerror', (error) => errors.push(error))
+  onTestFinished(async () => {
+    await page.close()
+    expect(errors).toEqual([])
+  })
+  await page.goto(/file:\S+\.html/.exec(out)![0])
+  await page.waitForSelector('h1')
+  return { page, out, read: (selector: string) => page.locator(selector).textContent() }
+}
+
+test("a class's step has its number and words from the text, its method, fields and logs", async () => {
+  command.write(
+    'lib/tally.mjs',
+    `export class Tally {
+      term = 0
+      #votes = 0
+      receive(message) {
+        if (message.type === 'vote') this.onVote()
+        else this.onTerm(message)
+      }
+      onTerm({ term }) {
+        this.term = term
+      }
+      onVote() {
+        console.log('counts vote', ++this.#votes)
+      }
+    }`,
+  )
+  const { page, out, read } = await openTestPage(
+    "import { Tally } from './lib/tally.mjs'",
+    `sim.node('a', (node) => {
+      const tally = new Tally()
+      node.onMessage((message) => tally.receive(message))
+      return tally
+    })
+    sim.node('b', async (node) => {
+      for (const message of [{ type: 'term', term: 3 }, { type: 'vote' }, { type: 'term', term: 4 }]) {
+        node.send('a', message)
+        await sim.sleep(seconds(1))
+      }
+    })
+    await sim.sleep(seconds(5))
+    assert.fail()`,
+  )
+  const [, number, head] = /(\d+)\. .*(a gets vote from b)/.exec(out)!
+  await page.locator('.step-head', { hasText: head }).click()
+  expect(await read('[aria-current] .step-number')).toBe(number)
+  expect(await read('[aria-current] .log-line')).toContain('counts vote 1')
+  expect(await read('.step-fields .here')).toContain('term 3')
+  expect(await read('.step-fields .changed')).toBe('#votes 0 1')
+  expect(await findSeriousIssues(page)).toEqual([])
+  await page.getByRole('button', { name: 'Show in the trace' }).click()
+  expect(await read('#panel .changed')).toBe('#votes 0 1')
+})
+
+test("a service's last step shows its change and its own line, and leads to the assertion", async () => {
+  const { page, read } = await openTestPage(
+    "import { createServer } from 'node:http'",
+    `const stock = { lamps: 10 }
+    sim.node('warehouse', () => createServer((_, response) => {
+      stock.lamps -= 2
+      response.end()
+    }).listen(80))
+    for (const id of ['a', 'b'])
+      await fetch('http://warehouse/take/' + id, { signal: AbortSignal.timeout(1000) })
+    await sim.endFaults()
+    assert.equal(stock.lamps, 8)`,
+  )
+  expect(await read('.summary-steps [aria-current]')).toMatch(/\/take\/b.*8 → 6/)
+  expect(await read('.space-time')).toMatch(/10 → 8.*8 → 6/)
+  expect(await read('.source mark')).toContain('fetch(')
+  await page.locator('.source').getByRole('button', { name: '✗' }).click()
+  expect(await read('.source mark')).toContain('assert.equal')
+})
+
+test("the summary has a fake's changes, the counts of folded calls, and room for a long time", async () => {
+  const { page, out, read } = await openTestPage(
+    '',
+    `const db = sim.fake('db', { count: 0, async add() { this.count++ } })
+    await sim.sleep(seconds(12_040))
+    for (let count = 0; count < 50; count++) await db.add()
+    assert.fail()`,
+  )
+  const calls = page.locator('.summary-steps li', { hasText: 'calls db' })
+  expect(await calls.first().textContent()).toMatch(/48 more.*count: 0 → 1/)
+  expect(await calls.count()).toBe(out.match(/calls db/g)!.length)
+  expect(await read('.step-fields .changed')).toBe('count 49 50')
+  const time = page.locator('[aria-current] time')
+  expect(await time.evaluate((it) => it.scrollWidth - it.clientWidth)).toBe(0)
+})
+
+test("a program's trace has one font, and the words of the steps in every panel", async () => {
+  command.write(
+    'notes.mjs',
+    `import { readFile } from 'node:fs/promises'
+    import { createServer } from 'node:http'
+    createServer(async (_, response) => response.end(await readFile('notes.txt'))).listen(80)`,
+  )
+  const { page, read } = await openTestPage(
+    "import { program } from 'lightcone/host'",
+    `sim.node('app', program('./notes.mjs', { files: { 'notes.txt': 'milk' } }))
+    assert.equal(await (await fetch('http://app/eggs')).text(), 'eggs')`,
+  )
+  await page.getByRole('button', { name: 'Show in the trace' }).click()
+  expect(await page.locator('.steps [data-reasons~=value]').count()).toBeGreaterThan(0)
+  const fonts = await page
+    .locator('.steps .text')
+    .evaluateAll((all) => all.map((it) => getComputedStyle(it).fontFamily))
+  expect(new Set(fonts).size).toBe(1)
+  for (const name of ['Events', 'Why']) {
+    await page.getByRole('tab', { name }).click()
+    expect(await read('#panel')).toContain('readFile(')
+    expect(await read('#panel')).not.toMatch(/timeout disk|no-crash|test crashes/)
+  }
+})
