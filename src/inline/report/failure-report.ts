@@ -19,11 +19,9 @@ import {
   explainWithinBudget,
   formatExplanationHints,
 } from '../../runner/reports/budgeted-explanation.ts'
-import { increment } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { applyLevels, formatDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { parseFrames } from '../../simulator/kernel/stack-frames.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
@@ -46,6 +44,7 @@ import type { FailureFiles } from '../saved/failure-files.ts'
 import { formatReplayAdvice } from '../saved/replay-advice.ts'
 import { listUserAndPackageFrames, withDeepStacks } from '../stack-frames.ts'
 import { describeLongerWait } from './longer-wait.ts'
+import { selectOutput } from './output-selection.ts'
 import {
   identifyAwait,
   isWaitingForImport,
@@ -59,10 +58,6 @@ const printedFramesMax = 100
 
 /** After a longer timeline, the opening of a suite's report has scrolled away, and is repeated. */
 const stepsPerScreen = 20
-
-const wholeOutputLinesMax = 500
-const repetitionsMax = 5
-const outputLineLengthMax = 500
 
 /** A failing run, and how to report it. */
 interface FoundFailure {
@@ -188,7 +183,8 @@ function createError(
     unshrunk?.discard()
     return inline.refusal
   }
-  printOutput(full ? state.output : omitRepetitions(state.output!).map(shortenLongLines))
+  const isSuite = Object(state.failure?.error).name === conformanceErrorName
+  printOutput(full ? state.output : selectOutput(state.output!, explanation, isSuite))
 
   const [stuckAt] = parseFrames(
     listPendingAwaits(state).find(({ node }) => node === testNodeName)?.frame,
@@ -243,7 +239,7 @@ function createError(
   const faultList =
     (failingTrials !== undefined || state.knownFailures.size > 0) &&
     describeFailingFaults(failingTrials ?? [], control.faultLog.entries)
-  const isRepeated = error.name === conformanceErrorName && overview.steps.length > stepsPerScreen
+  const isRepeated = isSuite && overview.steps.length > stepsPerScreen
   const message = [
     error.message,
     overrun?.advice,
@@ -319,27 +315,6 @@ function saveExplained(
     const outcome = unshrunk.path ? `remains unshrunk in ${unshrunk.path}` : 'was not saved'
     return [`The failure ${outcome}: ${(error as Error).message}`, ...formatAdvice()]
   }
-}
-
-/** A service that retries may log the same stack trace hundreds of times. */
-function omitRepetitions(lines: readonly OutputLine[]): readonly OutputLine[] {
-  if (lines.length <= wholeOutputLinesMax) return lines
-  const counts = new Map<string, number>()
-  const shown = lines.filter(
-    ({ node, text }) => increment(counts, `${node} ${text}`) <= repetitionsMax,
-  )
-  if (shown.length === lines.length) return lines
-  const text = `Not shown without { full: true }: ${pluralize(lines.length - shown.length, 'repeated line')}.`
-  return [...shown, { at: lines.at(-1)!.at, node: 'lightcone', text }]
-}
-
-/** A logger of JSON puts an error with its stack trace and all its causes on one line. */
-function shortenLongLines(output: OutputLine): OutputLine {
-  const shorten = (line: string) =>
-    line.length > outputLineLengthMax
-      ? `${line.slice(0, outputLineLengthMax)}… (whole with { full: true })`
-      : line
-  return { ...output, text: output.text.split('\n').map(shorten).join('\n') }
 }
 
 /** Prints what the nodes printed in one run, with virtual times. */

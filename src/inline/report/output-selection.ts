@@ -1,0 +1,81 @@
+// Chooses the lines of the nodes' output that are printed above the report of a failure.
+
+import type { Explanation } from '../../explore/explain/explain.ts'
+import type { SummaryStep } from '../../explore/explain/summary/row.ts'
+import { increment } from '../../simulator/data/collections.ts'
+import { pluralize } from '../../simulator/kernel/number-format.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { OutputLine } from '../run/run-state.ts'
+
+const wholeOutputLinesMax = 500
+const repetitionsMax = 5
+const outputLineLengthMax = 500
+/** A suite's report opens with its own account of the failure, which must stay in view. */
+const suiteLinesMax = 10
+
+export function selectOutput(
+  output: readonly OutputLine[],
+  explanation: Explanation,
+  isSuite: boolean,
+): OutputLine[] {
+  const end = findFailureTime(explanation)
+  const beforeFailure = output.filter(({ at }) => at <= end)
+  const others = omitLinesOfSteps(beforeFailure, explanation.overview.steps)
+  const shown = isSuite ? others.slice(-suiteLinesMax) : omitRepetitions(others)
+  const omissions = Object.entries({
+    [isSuite ? 'earlier line' : 'repeated line']: others.length - shown.length,
+    'later line': output.length - beforeFailure.length,
+  }).flatMap(([noun, count]) => (count === 0 ? [] : pluralize(count, noun)))
+  const notes = [
+    ...(others.length < beforeFailure.length ? ['The steps below have further lines.'] : []),
+    ...(omissions.length > 0 ? [`Not shown without { full: true }: ${omissions.join(', ')}.`] : []),
+  ]
+  const lines = shown.map(shortenLongLines)
+  if (lines.length === 0 || notes.length === 0) return lines
+  return [...lines, { at: lines.at(-1)!.at, node: 'lightcone', text: notes.join(' ') }]
+}
+
+/** A history is checked at the end of a run, which may go on long after the conflict. */
+function findFailureTime({ overview, brief }: Explanation): Micros {
+  if (!overview.conflict?.length) return Infinity
+  const operations = brief.steps.filter(({ reasons }) => reasons.includes('operation'))
+  return Math.max(...[...operations, ...overview.steps].map(({ at }) => at))
+}
+
+/** A step prints a program's output as `> text`, or as `n1, n2 > text`. */
+function omitLinesOfSteps(
+  lines: readonly OutputLine[],
+  steps: readonly SummaryStep[],
+): OutputLine[] {
+  const printed = new Set<OutputLine | undefined>()
+  for (const { clauses = [], at, node: ownNode } of steps)
+    for (const clause of clauses) {
+      const match = /^(?:(.*?):? )??> (?:stderr: )?(.*)/.exec(clause)
+      if (match === null) continue
+      const [, nodes, text] = match
+      for (const node of nodes?.split(/, | and /) ?? [ownNode])
+        printed.add(
+          lines.find(
+            (line) =>
+              line.at >= at && line.node === node && line.text === text && !printed.has(line),
+          ),
+        )
+    }
+  return lines.filter((line) => !printed.has(line))
+}
+
+/** A service that retries may log the same stack trace hundreds of times. */
+function omitRepetitions(lines: readonly OutputLine[]): readonly OutputLine[] {
+  if (lines.length <= wholeOutputLinesMax) return lines
+  const counts = new Map<string, number>()
+  return lines.filter(({ node, text }) => increment(counts, `${node} ${text}`) <= repetitionsMax)
+}
+
+/** A logger of JSON puts an error with its stack trace and all its causes on one line. */
+function shortenLongLines(output: OutputLine): OutputLine {
+  const shorten = (line: string) =>
+    line.length > outputLineLengthMax
+      ? `${line.slice(0, outputLineLengthMax)}… (whole with { full: true })`
+      : line
+  return { ...output, text: output.text.split('\n').map(shorten).join('\n') }
+}
