@@ -49,6 +49,7 @@ import {
 import { findHandler } from './event-handler.ts'
 import { attributeScriptEntries } from './script-attribution.ts'
 import { type GeneratorCall, type SourceLocator, StepSources } from './step-sources.ts'
+import { detailedMessages } from './timeline/byte-text.ts'
 
 /** A trace event with its state changes and its origin. */
 export interface AnnotatedEvent {
@@ -316,6 +317,8 @@ class Annotator implements Interceptor {
 
   send(...[sender, to, , original, call]: SendArguments): AnyMessage {
     const message = this.copiesMessages ? cloneGraph(original).copy : original
+    if (detailedMessages.has(original))
+      detailedMessages.set(message, detailedMessages.get(original))
     const source =
       call > 0 || to in sender.environment.nodes
         ? this.describers.get(sender.id)?.locateSend?.()

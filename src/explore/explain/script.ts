@@ -13,6 +13,9 @@ import { shortJson } from '../../simulator/trace/short-json.ts'
 import { getOriginalSeed } from '../run-name.ts'
 import { isOperationReference } from '../shrink/generated-operations.ts'
 
+/** In characters. One operation may hold a list of steps. */
+const operationLength = 1_000
+
 /**
  * The removable entries of a plan (the inputs of a run). A plan's script is its human-readable
  * listing, which numbers the entries of each kind from 1.
@@ -130,7 +133,7 @@ function describeTimerPin({ node, timer, key, nth, after }: TimerPin): string {
 function describeOperation(operation: unknown): string {
   if (isOperationReference(operation)) return operation.generatedAs
   const { after, input } = (operation ?? {}) as { after?: unknown; input?: unknown }
-  if (typeof after !== 'number' || input === undefined) return shortJson(operation)
+  if (typeof after !== 'number' || input === undefined) return shortJson(operation, operationLength)
   return `${after === 0 ? '' : `after ${formatTime(after)}, `}${shortJson(input)}`
 }
 

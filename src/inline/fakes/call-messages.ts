@@ -2,6 +2,7 @@
 // the values themselves, which may hold functions, do not pass through the engine.
 
 import { types } from 'node:util'
+import { detailedMessages } from '../../explore/explain/timeline/byte-text.ts'
 import { clone } from '../../simulator/data/clone.ts'
 import { RepeatFinder, type Walk } from '../../simulator/data/graph.ts'
 import {
@@ -16,6 +17,9 @@ import type { AnyMessage } from '../../simulator/node/context.ts'
 import { contentsKey, type MethodCall, thrownType } from '../../simulator/node/envelope.ts'
 import { abbreviateWithRawKeys } from '../../simulator/trace/abbreviate.ts'
 import { maskIds, nameSql, normalizeSql } from '../../simulator/trace/calls/names.ts'
+import { describeHiddenContents } from '../report/object-snapshot.ts'
+import type { Incarnation } from '../run/incarnation.ts'
+import { getCurrentOwner } from '../run/ownership.ts'
 import { hasBehaviour, isReference, readField } from './values.ts'
 
 /** How a caller has reached an object or a method, starting at the fake. */
@@ -24,6 +28,8 @@ export interface MemberPath {
   readonly keys: readonly string[]
   /** The code since the latest reply, such as `collection("users").findOne`. */
   readonly code: string
+  /** In a run that is being explained: `code` with the contents of its placeholders. */
+  readonly detailedCode?: string
   /** The words among the arguments in that code, such as the name of a table. */
   readonly variant: string
 }
@@ -40,15 +46,20 @@ export function appendKey(path: MemberPath, key: string | symbol): MemberPath {
     ...path,
     keys: [...path.keys.filter((earlier) => earlier !== name), name],
     code: path.code === '' ? key : `${path.code}.${key}`,
+    ...(path.detailedCode && { detailedCode: `${path.detailedCode}.${key}` }),
   }
 }
 
 /** Returns the path of a synchronous method's result. */
 export function appendArguments(path: MemberPath, args: readonly unknown[]): MemberPath {
-  const texts = args.map((value) => abbreviateWithRawKeys(describeValue(value), argumentLength))
+  const format = (describe: (value: unknown) => unknown) =>
+    args.map((value) => abbreviateWithRawKeys(describe(value), argumentLength)).join(', ')
   return {
     ...path,
-    code: `${path.code}(${texts.join(', ')})`,
+    code: `${path.code}(${format(describeValue)})`,
+    ...(isExplaining() && {
+      detailedCode: `${path.detailedCode ?? path.code}(${format(describeInDetail)})`,
+    }),
     variant: typeof args[0] === 'string' ? `${path.variant} ${maskIds(args[0])}` : path.variant,
   }
 }
@@ -61,18 +72,31 @@ export function createRequest(path: MemberPath, args: readonly unknown[] | null)
   const [first] = args ?? []
   const sql = findSql(path, first)
   const operation = sql !== '' ? nameSql(sql) : isCommand(first) ? className(first) : ''
-  return {
+  const request = {
     type: `${nameMethod(path)} ${operation}`.trimEnd(),
     $method: path.code || nameMethod(path),
     args: args?.map((value) => describeValue(value)) ?? null,
     variant: `${path.variant} ${sql}`.trim(),
   }
+  if (isExplaining())
+    detailedMessages.set(request, {
+      ...request,
+      $method: path.detailedCode ?? request.$method,
+      args: args?.map(describeInDetail) ?? null,
+    })
+  return request
 }
 
 export function createReply(value: unknown, isThrown: boolean): AnyMessage {
   const type = isThrown ? thrownType : 'reply'
-  return { type, [contentsKey]: describeValue(value) } as AnyMessage
+  const reply = { type, [contentsKey]: describeValue(value) }
+  if (isExplaining()) detailedMessages.set(reply, { type, [contentsKey]: describeInDetail(value) })
+  return reply
 }
+
+const isExplaining = () => (getCurrentOwner() as Incarnation | null)?.describer !== undefined
+
+const describeInDetail = (value: unknown) => describeValue(value, true)
 
 /** Returns the normalized statement of `query` or `execute`; otherwise `''`. */
 function findSql({ keys }: MemberPath, argument: unknown): string {
@@ -106,32 +130,35 @@ function hasPlaceholder(value: object): boolean {
 }
 
 /** Returns plain data, with placeholders such as `<Cursor>`. */
-function describeValue(value: unknown): unknown {
+function describeValue(value: unknown, isDetailed = false): unknown {
   const repeats = new RepeatFinder(value, describingWalk)
-  const description = describePart(value, [], repeats)
+  const description = describePart(value, [], repeats, isDetailed)
   if (!repeats.isDense) return description
   // The description has thousands of repeats from before that was known.
   repeats.restart()
-  return describePart(value, [], repeats)
+  return describePart(value, [], repeats, isDetailed)
 }
 
 function describePart(
   value: unknown,
   ancestors: readonly object[],
   repeats: RepeatFinder,
+  isDetailed: boolean,
 ): unknown {
+  if (isDetailed && typeof value === 'symbol') return `<${String(value)}>`
   if (typeof value === 'function' || typeof value === 'symbol') return `<${typeof value}>`
   if (!isReference(value)) return value
   if (ancestors.includes(value) || ancestors.length > depthMax || repeats.isRepeat(value))
     return '…'
   const path = [...ancestors, value]
-  const describe = (child: unknown) => describePart(child, path, repeats)
+  const describe = (child: unknown) => describePart(child, path, repeats, isDetailed)
   if (types.isNativeError(value))
     return `${value.name === 'Error' ? className(value) : value.name}: ${value.message}`
   if (types.isRegExp(value) || value instanceof URL) return String(value)
   if (isCommand(value)) return { [className(value)]: describe(value.input ?? { ...value }) }
   const kind = classify(value)
   if (kind === 'array') return Array.from(value as unknown[], describe)
+  if (isDetailed && kind === 'opaque' && !hasBehaviour(value)) return describeHiddenContents(value)
   if (hasPlaceholder(value)) return `<${className(value)}>`
   if (kind === 'binary' || kind === 'date') return clone(value)
   if (types.isSet(value)) return new Set([...value].map(describe))

@@ -1,6 +1,7 @@
 // Reads, compares and writes what one object holds directly, whatever its kind. Runs no getters.
 
 import { types } from 'node:util'
+import { getOwnField } from './values.ts'
 
 /** The fields of a record, array or instance, or the items of a map or a set. */
 export type Entries = Map<unknown, unknown>
@@ -18,7 +19,7 @@ export function readEntries(value: object): Entries {
   if (bytes !== null) return new Map([['bytes', bytes.toString('latin1')]])
   const entries: Entries = new Map()
   for (const key of Reflect.ownKeys(value)) {
-    const field = Object.getOwnPropertyDescriptor(value, key)!
+    const field = getOwnField(value, key)!
     if ('value' in field && !isEmitterField(key)) entries.set(key, field.value)
   }
   return entries

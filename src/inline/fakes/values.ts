@@ -22,9 +22,20 @@ export const isClass = (value: unknown): boolean =>
   typeof value === 'function' &&
   Object.getOwnPropertyDescriptor(value, 'prototype')?.writable === false
 
+/** The getters through which a report observes generated operations, with the item of each. */
+export const observedItems = new WeakMap<object, unknown>()
+
+/** Like `Object.getOwnPropertyDescriptor`, but an observed item remains a plain value. */
+export function getOwnField(owner: object, key: PropertyKey): PropertyDescriptor | undefined {
+  const field = Object.getOwnPropertyDescriptor(owner, key)
+  if (field?.get === undefined || !observedItems.has(field.get)) return field
+  const value = observedItems.get(field.get)
+  return { value, writable: true, enumerable: true, configurable: true }
+}
+
 /** Reads an own field, and runs no getter. */
 export const readField = (owner: object, key: PropertyKey): unknown =>
-  Object.getOwnPropertyDescriptor(owner, key)?.value
+  getOwnField(owner, key)?.value
 
 export const isMock = (value: object): boolean => Reflect.get(value, '_isMockFunction') === true
 
@@ -150,7 +161,7 @@ export function copyValue<Value>(
       for (const [key, item] of value)
         Map.prototype.set.call(copy, visit(key, depth), visit(item, depth))
     for (const key of Reflect.ownKeys(value)) {
-      const field = Object.getOwnPropertyDescriptor(value, key)!
+      const field = getOwnField(value, key)!
       if ('value' in field) field.value = visit(field.value, depth)
       defineField(copy, key, field)
     }

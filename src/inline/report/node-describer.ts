@@ -3,8 +3,12 @@ import { revealBytes } from '../../explore/explain/timeline/byte-text.ts'
 import { locateRequests } from '../../programs/describe/connection-log.ts'
 import type { SocketActivity } from '../../programs/describe/socket-activity.ts'
 import { TimerActivity, type TimerEnding } from '../../programs/describe/timer-activity.ts'
+import {
+  beginFiring,
+  endFiring,
+  type TimerFiring,
+} from '../../programs/describe/unused-timeouts.ts'
 import type { Change } from '../../simulator/data/change.ts'
-import { getOrCreate } from '../../simulator/data/collections.ts'
 import { isObject } from '../../simulator/data/kind.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
@@ -28,15 +32,11 @@ import {
   formatFrame,
   listUserAndPackageFrames,
 } from '../stack-frames.ts'
+import { CodeDescriber, type CodeNotes, type OperationItem } from './code-describer.ts'
 import { listCapturedVariables } from './hidden-values.ts'
 import { ObjectSnapshot } from './object-snapshot.ts'
 import { type AwaitingNode, listPendingAwaits } from './pending-awaits.ts'
-import {
-  locateStatementAfter,
-  quoteAwait,
-  quoteStatementsAfter,
-  quoteStatementsBefore,
-} from './source-quotes.ts'
+import { quoteAwait } from './source-quotes.ts'
 import { StateObserver } from './state-observer.ts'
 
 interface DraftDescription {
@@ -47,10 +47,8 @@ interface DraftDescription {
   isRefusal?: boolean
   isDiscarded?: boolean
   changes?: Change[]
-  /** Where the sleeps that end and begin were called. Files are read only after the event. */
-  endedSleep?: string[]
-  startedSleep?: string[]
-  startsTask?: boolean
+  readonly code: CodeNotes
+  firing?: TimerFiring
   readonly timerChanges: string[]
   readonly effects: string[]
   readonly localEffects: string[]
@@ -74,6 +72,7 @@ export const getDescriber = (instance: object): NodeDescriber | undefined =>
  */
 export class NodeDescriber implements EventDescriber {
   readonly state: StateObserver
+  readonly code: CodeDescriber
   /** What the node has printed, in a run that keeps its output. */
   readonly output: string[] = []
   /** The events that have been handled but not yet described, oldest first. */
@@ -91,11 +90,10 @@ export class NodeDescriber implements EventDescriber {
   /** One for each incarnation. */
   private readonly timers: TimerActivity[] = []
   private readonly timerEndings = new Map<string, TimerEnding>()
-  /** What has been read of the code around each sleep. */
-  private readonly quotes = new Map<string, string>()
 
   constructor(instance: NodeInstance) {
     this.state = new StateObserver(instance)
+    this.code = new CodeDescriber(instance.id)
     describers.set(instance, this)
   }
 
@@ -111,7 +109,7 @@ export class NodeDescriber implements EventDescriber {
   noteTimerSet(key: string, name: string, delay: Micros, origin: CapturedStack | null): void {
     if (!['setTimeout', 'setInterval', 'sim.sleep'].includes(name)) return
     const draft = this.drafts.at(-1)
-    if (draft && this.maySleep(name)) draft.startedSleep = listSleepFrames(origin)
+    if (origin && this.maySleep(name)) this.code.noteSleepStart(origin)
     const location = formatFrame(listUserAndPackageFrames(origin ?? {})[0])
     if (location === null) return
     const timer = `${name}(${formatTime(delay)})`
@@ -123,13 +121,20 @@ export class NodeDescriber implements EventDescriber {
     })
   }
 
-  noteTimerEnd(key: string, how: Parameters<TimerEnding>[0]): void {
-    this.timerEndings.get(key)?.(how)
+  noteTimerEnd(key: string, how: 'fired' | 'cancelled'): void {
+    const end = this.timerEndings.get(key)
+    if (how === 'cancelled') end?.(how)
+    else if (end !== undefined) {
+      const firing = beginFiring()
+      this.drafts.at(-1)!.firing = firing
+      end(firing)
+    }
     this.timerEndings.delete(key)
   }
 
   beginEvent(isWakeUp: boolean): void {
-    this.drafts.push({ effects: [], localEffects: [], timerChanges: [], isWakeUp })
+    const code = this.code.beginEvent()
+    this.drafts.push({ code, effects: [], localEffects: [], timerChanges: [], isWakeUp })
     this.lastSend = null
     this.state.beginEvent()
   }
@@ -165,7 +170,7 @@ export class NodeDescriber implements EventDescriber {
   /** Call it when a timer fires, which may end a sleep. */
   noteSleepEnd(name: string, origin: CapturedStack | null): void {
     if (!this.maySleep(name)) return
-    this.drafts.at(-1)!.endedSleep = listSleepFrames(origin)
+    if (origin) this.code.noteSleepEnd(origin)
     if (name === 'sim.sleep') this.markAsWakeUp()
   }
 
@@ -212,10 +217,11 @@ export class NodeDescriber implements EventDescriber {
     this.drafts.at(-1)!.label = 'task'
   }
 
-  /** Notes that the running code asks for a task. */
-  noteTaskRequest(): void {
-    const draft = this.drafts.at(-1)
-    if (draft) draft.startsTask = true
+  /** Notes that the running code reads a generated operation for the first time. */
+  noteOperation(item: OperationItem): void {
+    const text = `takes the operation ${item.text}`
+    this.addEffect(text)
+    this.code.noteTake({ item, frame: findUserFrame(captureStack()), effect: withSource(text) })
   }
 
   addTaskResult(result: unknown): void {
@@ -225,6 +231,7 @@ export class NodeDescriber implements EventDescriber {
 
   /** Adds the changes of the node's value, with its private fields, and of its variables to the current event. */
   compareValue(result: { readonly value: unknown } | null | undefined): void {
+    endFiring()
     const { changes, remarks } = this.state.endEvent(result?.value)
     for (const remark of remarks) this.addEffect(remark)
     const draft = this.drafts.at(-1)!
@@ -245,9 +252,17 @@ export class NodeDescriber implements EventDescriber {
     if (kind === 'crash') this.state.noteCrash()
     const draft = ['boot', 'deliver', 'timeout'].includes(kind) ? this.drafts.shift() : undefined
     if (draft === undefined) return {}
-    const { isWakeUp, endedSleep, startedSleep, startsTask, ...description } = draft
+    const { isWakeUp, code, firing, ...description } = draft
     const isRoutine = isWakeUp && draft.effects.length === 0
-    return { ...description, isRoutine, ...(kind !== 'boot' && this.describeCode(draft)) }
+    const isUnusedTimeout = () =>
+      draft.effects.length + draft.timerChanges.length === 0 && firing?.isUnusedTimeout === true
+    const hasCode = kind !== 'boot' || code.takes.length > 0
+    return {
+      ...description,
+      isRoutine,
+      isUnusedTimeout,
+      ...(hasCode && this.code.describe(code, draft)),
+    }
   }
 
   listLatestChanges(): readonly Change[] {
@@ -296,32 +311,6 @@ export class NodeDescriber implements EventDescriber {
   private maySleep(timerName: string): boolean {
     return timerName === 'sim.sleep' || (timerName === 'setTimeout' && this.state.isTest)
   }
-
-  /** Local variables cannot be read, so the statements next to a sleep stand for what they do. */
-  private describeCode(draft: DraftDescription): EventDescription {
-    const { endedSleep = [], startedSleep = [], effects, changes = [] } = draft
-    // A task has a row of its own, and so has whatever a method of `sim` does.
-    const isRedundant = (code: string) =>
-      code.startsWith('`await sim.') ||
-      (draft.startsTask === true && code.split(';').every((part) => part.includes('.run(')))
-    for (const frame of endedSleep) {
-      const code = getOrCreate(this.quotes, `after ${frame}`, () => quoteStatementsAfter(frame))
-      if (code === '' || isRedundant(code)) continue
-      return {
-        text: `${this.node!.name} continues with ${code}`,
-        source: getOrCreate(this.quotes, `line ${frame}`, () => locateStatementAfter(frame)),
-        label: 'sleep',
-        hasStatements: !/^[^;]*\bawait\b/.test(code),
-        isRoutine: false,
-      }
-    }
-    for (const frame of effects.length + changes.length === 0 ? startedSleep : []) {
-      const code = getOrCreate(this.quotes, `before ${frame}`, () => quoteStatementsBefore(frame))
-      if (code !== '' && !isRedundant(code))
-        return { effects: [`runs ${code}`], localEffects: [`runs ${code}`], isRoutine: false }
-    }
-    return {}
-  }
 }
 
 /** Formats the value that a node sent, without its envelope. */
@@ -334,12 +323,6 @@ export function formatContents(message: AnyMessage): string {
 
 function formatLiveValue(value: unknown, name = ''): string {
   return abbreviate(hideCredentials(new ObjectSnapshot(value).copy(), [name]), valueLength)
-}
-
-/** A helper that sleeps has two frames of its own, before that of its caller. */
-function listSleepFrames(origin: CapturedStack | null): string[] {
-  const frames = listUserAndPackageFrames(origin ?? {}).slice(0, 3)
-  return frames.filter((frame) => !frame.includes('node_modules'))
 }
 
 function withSource(text: string): string {

@@ -5,8 +5,10 @@
 import { Stream } from 'node:stream'
 import { types } from 'node:util'
 import { describeBytes, summarizeBinary } from '../../explore/explain/timeline/byte-text.ts'
+import { mapValues } from '../../simulator/data/collections.ts'
 import { printingWalk, RepeatFinder } from '../../simulator/data/graph.ts'
-import { className, isObject } from '../../simulator/data/kind.ts'
+import { className, type Fields, isObject } from '../../simulator/data/kind.ts'
+import { hideCredentials } from '../../simulator/trace/credentials.ts'
 import { isEmitterField } from '../fakes/entries.ts'
 import { hasBehaviour, isClassInstance, readField } from '../fakes/values.ts'
 import { listPrivateFields, mayHavePrivateFields } from './hidden-values.ts'
@@ -105,6 +107,22 @@ export class ObjectSnapshot {
   }
 }
 
+/**
+ * Describes an object whose contents a message cannot hold, such as `{Key: {#text: "a"}}`. The name
+ * of its class leads to its values, so those of a `Secret` or an `ApiKey` are hidden.
+ */
+export function describeHiddenContents(value: object): unknown {
+  const name = className(value)
+  const fields =
+    value instanceof URLSearchParams
+      ? Object.fromEntries(value)
+      : isClassInstance(value) && new ObjectSnapshot(value).copy()
+  if (!isObject(fields) || Object.keys(fields).length === 0) return `<${name}>`
+  return {
+    [name]: mapValues(fields as Fields, (field) => hideCredentials(field, ['settings', name])),
+  }
+}
+
 export function isList(contents: Contents): contents is readonly unknown[] {
   return Array.isArray(contents)
 }
@@ -119,13 +137,17 @@ function isClient(value: object): boolean {
 }
 
 function replaceOpaque(value: unknown, isRoot = false): unknown {
-  if (typeof value === 'function' || typeof value === 'symbol') return `<${typeof value}>`
+  if (typeof value === 'function') return '<function>'
+  if (typeof value === 'symbol') return `<${String(value)}>`
   if (!isObject(value)) return value
   if (types.isProxy(value)) return undefined
   if (types.isPromise(value)) return '<promise>'
   if (value instanceof Stream && !isRoot) return '<stream>'
   if ('unref' in value) return '<handle>'
   if (types.isDate(value)) return new Date(value)
+  if (types.isRegExp(value) || value instanceof URL) return String(value)
+  if (types.isNativeError(value) && Object.keys(value).length === 0)
+    return `${className(value)}: ${readField(value, 'message') ?? ''}`
   if (types.isUint8Array(value)) return describeBytes(value)
   if (ArrayBuffer.isView(value) || types.isArrayBuffer(value)) return summarizeBinary(value)
   const queueLength = measureRingBuffer(value)

@@ -3,6 +3,11 @@
 // callback runs. That is slow, so it is enabled only to explain a failure.
 
 import v8 from 'node:v8'
+import {
+  hasLostRace,
+  noteDerivedPromise,
+  noteSettlement,
+} from '../../programs/describe/unused-timeouts.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
@@ -14,6 +19,7 @@ import {
   findUserFrame,
   listUserAndPackageFrames,
 } from '../stack-frames.ts'
+import type { CodeDescriber } from './code-describer.ts'
 
 /** A node from one start until its next crash. */
 export interface AwaitingNode extends Owner {
@@ -21,6 +27,7 @@ export interface AwaitingNode extends Owner {
   readonly run: RunState
   readonly instance: NodeInstance
   readonly isAlive: boolean
+  readonly describer: { readonly code: CodeDescriber } | undefined
   readonly isPolling: boolean
 }
 
@@ -62,22 +69,30 @@ export function trackAwaits(): () => void {
       const owner = getCurrentOwner() as AwaitingNode | null
       if (owner === null || parent === undefined || isInLongLoop()) return
       const awaits = getOrCreate(awaitsByRun, owner.run, () => new Map())
+      const origin = captureStack(owner.isPolling)
+      noteDerivedPromise(parent, promise)
+      owner.describer?.code.noteAwait(origin)
       awaits.set(promise, {
         owner,
-        origin: captureStack(owner.isPolling),
+        origin,
         isPolling: owner.isPolling,
         since: owner.instance.environment.now,
         isExternal: (getOwner(parent) as AwaitingNode | undefined)?.run !== owner.run,
       })
     },
     before: forget,
-    settled: forget,
+    settled(promise) {
+      forget(promise)
+      if (getOwner(promise) !== undefined && !isInLongLoop()) noteSettlement(promise)
+    },
   })
   return () => stop()
 }
 
 function listTrackedAwaits(run: RunState): TrackedAwait[] {
-  const all = [...(awaitsByRun.get(run)?.values() ?? [])]
+  const all = [...(awaitsByRun.get(run) ?? [])].flatMap(([promise, tracked]) =>
+    hasLostRace(promise) ? [] : tracked,
+  )
   const omitted = new Set(all.filter(({ isPolling }) => isPolling).slice(0, -pollingAwaitsMax))
   return all.filter((tracked) => !omitted.has(tracked))
 }

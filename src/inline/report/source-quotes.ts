@@ -48,11 +48,29 @@ export function locateStatementAfter(frame: string): string {
   return formatLocation(path, line + offset)
 }
 
-/** Quotes the calls and assignments, of one line each, just before a statement that sleeps. */
+export function isSleep(frame: string): boolean {
+  return sleepStatement.test(createLineReader(frame)(0) ?? '')
+}
+
+/**
+ * Counts the lines from one frame to another within the block that the first opens, or in which it
+ * declares a variable. Returns `Infinity` if the second is elsewhere.
+ */
+export function countLinesIntoScope(outer: string, inner: string): number {
+  const [from, to] = [parseFrames(outer)[0]!, parseFrames(inner)[0]!]
+  if (from.path !== to.path || to.line < from.line) return Infinity
+  const read = createLineReader(outer)
+  const first = read(0) ?? ''
+  const indentationMin = first.search(/\S/) + (/^\s*(?:const|let) .*[^{]$/.test(first) ? 0 : 1)
+  const lines = Array.from({ length: to.line - from.line }, (_, index) => read(index + 1))
+  return lines.some((text) => text && text.search(/\S/) < indentationMin) ? Infinity : lines.length
+}
+
+/** Quotes the calls and assignments, of one line each, just before a statement that awaits. */
 export function quoteStatementsBefore(frame: string): string {
   const read = createLineReader(frame)
   const last = read(0) ?? ''
-  if (!sleepStatement.test(last)) return ''
+  if (!/\bawait\b/.test(last) || /^\s*(?:for|while)\b/.test(last)) return ''
   const statements: string[] = []
   for (let offset = -1; ; offset--) {
     const text = read(offset) ?? ''

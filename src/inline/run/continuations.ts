@@ -3,7 +3,8 @@
 // unsettled, and is not itself a parent, is the end of a chain that still has code to run.
 
 import v8 from 'node:v8'
-import { wrapFunctions } from '../globals/wrappers.ts'
+import { trackRace } from '../../programs/describe/unused-timeouts.ts'
+import { wrap, wrapFunctions } from '../globals/wrappers.ts'
 import type { Incarnation } from './incarnation.ts'
 import { getCurrentOwner, getOwner } from './ownership.ts'
 
@@ -44,10 +45,11 @@ export function wrapRaces(realm = globalThis): void {
   const race = (_node: unknown, _args: unknown, callOriginal: () => unknown) => {
     isInRace = true
     try {
-      return callOriginal()
+      return trackRace(callOriginal as () => object)
     } finally {
       isInRace = false
     }
   }
   wrapFunctions(realm.Promise, 'Promise.', { race, any: race })
+  wrap(realm.Promise, 'all', { apply: (...call) => trackRace(() => Reflect.apply(...call)) })
 }

@@ -2,14 +2,23 @@
 // it is shrunk and saved.
 
 import { isOperationReference } from '../../explore/shrink/generated-operations.ts'
-import { classify } from '../../simulator/data/kind.ts'
+import { shorten } from '../../simulator/data/format.ts'
+import { classify, isObject } from '../../simulator/data/kind.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
+import { observedItems } from '../fakes/values.ts'
+import { isCommandList } from '../generated/nested-commands.ts'
+import { describeOperation } from '../generated/operation-text.ts'
+import type { OperationItem } from '../report/code-describer.ts'
+import type { NodeDescriber } from '../report/node-describer.ts'
 import type { Sim } from '../sim-interface.ts'
-import { findCurrentNode, type Incarnation } from './incarnation.ts'
+import type { Incarnation } from './incarnation.ts'
+import { getCurrentOwner, runWithOwner } from './ownership.ts'
 
 const operationLength = 200
+/** Bounds the work on cyclic values. */
+const nestingMax = 3
 
 /** A saved failure must replay the same operations. */
 function isJson(value: unknown): boolean {
@@ -37,20 +46,19 @@ export function addOperations(
 ): Sim {
   const isDeclared = values !== null
   const operations = values ?? []
+  // No node is running, so the reads that find nested lists are not reported.
   if (test.describer !== undefined)
-    for (const [index, operation] of operations.entries())
-      Object.defineProperty(operations, index, {
-        get() {
-          findCurrentNode()?.describer?.addEffect(
-            describe
-              ? `next step: ${describe(operation)}`
-              : `takes the operation ${describeStored(test.instance.ctx.operations[index])}`,
+    runWithOwner(null, () => {
+      for (const [index, operation] of operations.entries())
+        if (describe)
+          watchItem(operations, index, test, (reader) =>
+            reader.addEffect(`next step: ${describe(operation)}`),
           )
-          Object.defineProperty(operations, index, { value: operation, writable: true })
-          return operation
-        },
-        set: (value) => Object.defineProperty(operations, index, { value, writable: true }),
-      })
+        else {
+          const text = describeStored(test.instance.ctx.operations[index])
+          watchOperation({ text, list: operations, parent: null }, index, test)
+        }
+    })
   const get = () => {
     if (isDeclared) return operations
     throw test.run.refuse(
@@ -58,6 +66,51 @@ export function addOperations(
     )
   }
   return Object.defineProperty(sim, 'operations', { get, enumerable: isDeclared }) as Sim
+}
+
+function watchOperation(item: OperationItem, index: number, test: Incarnation, depth = 0): void {
+  for (const list of depth < nestingMax ? listNestedLists(item.list, index) : [])
+    for (const [position, step] of list.entries()) {
+      const text = shorten(describeOperation(step), operationLength)
+      watchOperation({ text, list, parent: item }, position, test, depth + 1)
+    }
+  watchItem(item.list, index, test, (reader) => reader.noteOperation(item))
+}
+
+/** Finds the steps in `[settings, steps]`, or in each `{ client, steps }`. */
+function listNestedLists(list: readonly unknown[], index: number): unknown[][] {
+  const value = list[index]
+  // If its neighbours are lists too, a list such as `['put', 1]` is one operation.
+  if (Array.isArray(value) && list.some((other) => !Array.isArray(other))) return [value]
+  const isRecord = isObject(value) && classify(value) === 'record'
+  return (isRecord ? Object.values(value) : [value])
+    .map((part) => (isCommandList(part) ? Object(part).commands : part))
+    .filter((part) => Array.isArray(part) && part.every(isObject))
+}
+
+/** Reports the first time that a node reads an item of a list. */
+function watchItem(
+  list: readonly unknown[],
+  index: number,
+  test: Incarnation,
+  report: (reader: NodeDescriber) => void,
+): void {
+  const item = list[index]
+  const set = (value: unknown) => Reflect.defineProperty(list, index, { value, writable: true })
+  const get = () => {
+    const reader = (getCurrentOwner() as Incarnation | null)?.describer
+    if (reader !== undefined) {
+      set(item)
+      report(reader)
+    }
+    return item
+  }
+  observedItems.set(get, item)
+  Reflect.defineProperty(list, index, { get, set })
+  // `fc.constant` gives the same list to later runs.
+  test.run.cleanups.push(() => {
+    if (Object.getOwnPropertyDescriptor(list, index)?.get === get) set(item)
+  })
 }
 
 function describeStored(operation: unknown): string {

@@ -290,7 +290,7 @@ export class TestRun {
   private runOnNode(name: string, task: (value: unknown) => unknown): Promise<unknown> {
     const caller = this.getCaller()
     const origin = this.state.isDiagnostic ? captureStack() : null
-    caller.describer?.noteTaskRequest()
+    caller.describer?.code.noteTaskRequest()
     return new Promise((resolve, reject) => {
       let target: Incarnation | undefined
       let isSettled = false

@@ -4,6 +4,7 @@ import type { Agent, OutgoingMessage } from 'node:http'
 import { performance } from 'node:perf_hooks'
 import { Duplex } from 'node:stream'
 import { libraryRequire } from '../../compiler/files.ts'
+import { trackCallSignal } from '../../programs/describe/unused-timeouts.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { type VirtualFunction, wrap, wrapFunctions, wrapGetter } from '../globals/wrappers.ts'
 import type { Incarnation } from '../run/incarnation.ts'
@@ -144,10 +145,11 @@ export function wrapHttp(): void {
     return original
   })
   wrapFunctions(globalThis, '', {
-    fetch(_node, _args, callOriginal) {
+    fetch({ describer }, [, options]: [unknown, RequestInit?], callOriginal) {
       Reflect.get(globalThis, 'Response')
       wrapDispatchers()
-      return callOriginal()
+      const signal = describer && options?.signal
+      return signal ? trackCallSignal(signal, callOriginal) : callOriginal()
     },
   })
 }

@@ -18,6 +18,7 @@ import {
   readCodeAt,
 } from './call-sites.ts'
 import type { CodeSource, SourceTracker } from './connection-log.ts'
+import { noteSettlement } from './unused-timeouts.ts'
 
 /** One call of an async function. */
 export interface AsyncCall {
@@ -153,6 +154,7 @@ export class AsyncCalls implements SourceTracker {
   }
 
   noteSettled(promise: object): void {
+    noteSettlement(promise)
     const creation = this.promises.get(promise)
     this.promises.delete(promise)
     if (creation !== undefined && !this.receipt?.created.has(promise))

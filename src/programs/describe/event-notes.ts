@@ -1,4 +1,5 @@
 import { type AsyncCalls, formatOrigin, type Origin } from './async-calls.ts'
+import type { TimerFiring } from './unused-timeouts.ts'
 
 /** Refers to an event. `index`, its position in the run's event log, is set once it has ended. */
 export interface EventRef {
@@ -12,6 +13,7 @@ export interface Action {
   /** Its kind, if `text` does not start with that. */
   readonly label?: string
   readonly isTimer?: boolean
+  readonly firing?: TimerFiring
   readonly isSignal?: boolean
   readonly isFileCall?: boolean
   /** Whether it opens a connection or sends data. */
@@ -63,6 +65,20 @@ export class EventNotes {
 
   addEffect(action: Action): void {
     this.effects.push(action)
+  }
+
+  /**
+   * Removes the timeouts of finished calls from an event that has another cause. Returns a function
+   * that says, once the run is over, whether the event had nothing but such timeouts.
+   */
+  omitUnusedTimeouts(): () => boolean {
+    const isNeeded = ({ firing }: Action) => firing?.isUnusedTimeout !== true
+    if (this.causes.some(isNeeded)) {
+      this.causes = this.causes.filter(isNeeded)
+      this.effects = this.effects.filter(isNeeded)
+    }
+    const actions = [...this.causes, ...this.effects, ...this.started]
+    return () => actions.length > 0 && !actions.some(isNeeded)
   }
 
   clear(): void {

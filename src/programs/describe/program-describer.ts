@@ -30,6 +30,7 @@ import { IdlePolls } from './idle-polls.ts'
 import { describeSocketTimeout, formatData, SocketActivity } from './socket-activity.ts'
 import { TimerActivity, type TimerEnding } from './timer-activity.ts'
 import { formatFiredTimer } from './timer-text.ts'
+import { beginFiring, endFiring } from './unused-timeouts.ts'
 
 /** Receives the events of one `Timeout`. */
 export interface TimerTracker {
@@ -117,13 +118,15 @@ export class ProgramDescriber implements EventDescriber {
       },
       noteCancelled: () => end?.('cancelled'),
       noteFired: (earliness) => {
-        end?.('fired')
+        const firing = beginFiring()
+        end?.(firing)
         const early = earliness > 0 ? `, ${formatTime(earliness)} early` : ''
         this.notes.addCause({
           text: formatFiredTimer(name, `${delay / 1_000} ms`, callback) + early,
           label: name,
           origin,
           isTimer: true,
+          firing,
         })
       },
     }
@@ -148,12 +151,14 @@ export class ProgramDescriber implements EventDescriber {
     peer,
     detail,
   }: Parameters<EventDescriber['describe']>[0]): EventDescription {
+    endFiring()
     if (kind === 'lost') return this.describeLoss(Object(detail).message, peer)
     if (kind === 'crash') {
       for (const text of this.files.takeInterrupted(at)) this.notes.addEffect({ text })
       this.forgetProcess()
     }
     this.files.writes.endEvent(at)
+    const isUnusedTimeout = this.notes.omitUnusedTimeouts()
     const { causes, effects, started, isNotable, isAnomaly, isRefusal, current } = this.notes
     const isLifecycle = kind === 'boot' || kind === 'crash'
     const cause = isLifecycle ? undefined : causes.shift()
@@ -181,6 +186,7 @@ export class ProgramDescriber implements EventDescriber {
       ...describeSource(origin),
       ...describeEffects(actions),
       isRoutine,
+      isUnusedTimeout,
       isIo: cause !== undefined && cause.isTimer !== true,
       isSignal: cause?.isSignal === true,
       isAnomaly,

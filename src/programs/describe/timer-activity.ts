@@ -1,6 +1,7 @@
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import type { Notice } from '../../simulator/node/event-describer.ts'
+import type { TimerFiring } from './unused-timeouts.ts'
 
 /** The timers that one line of code has set. */
 interface TimerSite {
@@ -8,12 +9,13 @@ interface TimerSite {
   pendingCount: number
   cancelCount: number
   firedAt: Micros | null
+  lastFiring?: TimerFiring
   /** When its last timer was cancelled; `null` if one has been set or has fired since. */
   cancelledAt: Micros | null
 }
 
 /** Reports the end of one timer. Only the first call counts. */
-export type TimerEnding = (how: 'fired' | 'cancelled') => void
+export type TimerEnding = (how: TimerFiring | 'cancelled') => void
 
 /** A timer that is cancelled this soon only guarded a call against a timeout. */
 const guardLifetimeMax = 100_000
@@ -45,10 +47,13 @@ export class TimerActivity {
       if (!isPending) return
       isPending = false
       site.pendingCount--
-      if (how === 'fired') site.firedAt = this.getNow()
-      else site.cancelCount++
+      if (how === 'cancelled') site.cancelCount++
+      else {
+        site.firedAt = this.getNow()
+        site.lastFiring = how
+      }
       const isGuard = this.getNow() - setAt <= guardLifetimeMax && name !== 'setInterval'
-      site.cancelledAt = how === 'fired' || isGuard ? null : this.getNow()
+      site.cancelledAt = how !== 'cancelled' || isGuard ? null : this.getNow()
     }
   }
 
@@ -57,7 +62,8 @@ export class TimerActivity {
   }
 
   listEnded(): Notice[] {
-    return [...this.sites.values()].flatMap(({ text, pendingCount, firedAt, cancelledAt }) =>
+    const sites = [...this.sites.values()].filter(({ lastFiring }) => !lastFiring?.isUnusedTimeout)
+    return sites.flatMap(({ text, pendingCount, firedAt, cancelledAt }) =>
       pendingCount === 0 && firedAt !== null && cancelledAt === null ? { at: firedAt, text } : [],
     )
   }

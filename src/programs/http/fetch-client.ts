@@ -2,8 +2,9 @@
 // of undici, the client behind Node.js's `fetch`. Retry logic depends on these error codes.
 
 import { stream } from '../builtins/streams.ts'
+import { trackCallSignal } from '../describe/unused-timeouts.ts'
 import { perProcess } from '../emulated-process.ts'
-import { nextTick } from '../loop/jobs.ts'
+import { jobs, nextTick } from '../loop/jobs.ts'
 import { removeBrackets } from '../sockets/addresses.ts'
 import type { Socket } from '../sockets/socket.ts'
 import { createStacklessError } from '../system-error.ts'
@@ -121,7 +122,9 @@ export function sendRequest(
       onError(signal.reason)
       outgoing.destroy()
     }
-    signal.addEventListener('abort', abort)
+    const listen = () => signal.addEventListener('abort', abort)
+    if (jobs.tracker === null) listen()
+    else trackCallSignal(signal, listen)
     outgoing.on('close', () => signal.removeEventListener('abort', abort))
   }
   // The first error is the cause of any later ones.

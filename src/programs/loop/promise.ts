@@ -1,6 +1,7 @@
 // A `Promise` implementation whose callbacks the simulator schedules.
 
 import { inspect } from 'node:util'
+import { noteDerivedPromise, trackRace } from '../describe/unused-timeouts.ts'
 import { programHooks } from '../program-hooks.ts'
 import { type AsyncContext, jobs } from './jobs.ts'
 
@@ -33,6 +34,8 @@ export class EmulatedPromise {
 
   static {
     whenSettled = (awaited, fulfilled, rejected) => {
+      if (jobs.tracker !== null && awaited instanceof EmulatedPromise)
+        noteDerivedPromise(awaited, {})
       if (typeof awaited !== 'object' && typeof awaited !== 'function')
         jobs.microtasks.push(fulfilled, awaited)
       else EmulatedPromise.resolve(awaited).#react(fulfilled, rejected)
@@ -61,7 +64,7 @@ export class EmulatedPromise {
     const Class =
       (this.constructor as { [Symbol.species]?: typeof EmulatedPromise })[Symbol.species] ??
       EmulatedPromise
-    return new Class((resolve, reject) => {
+    const derived = new Class((resolve, reject) => {
       const wrapHandler = (handler: Handler | undefined, otherwise: Handler): Handler =>
         typeof handler !== 'function'
           ? otherwise
@@ -74,6 +77,8 @@ export class EmulatedPromise {
             }
       this.#react(wrapHandler(fulfilled, resolve), wrapHandler(rejected, reject))
     })
+    if (jobs.tracker !== null) noteDerivedPromise(this, derived)
+    return derived
   }
 
   catch(rejected?: Handler): EmulatedPromise {
@@ -160,6 +165,12 @@ export class EmulatedPromise {
 for (const key of Reflect.ownKeys(Promise))
   if (key !== 'prototype' && key !== 'resolve')
     Object.defineProperty(EmulatedPromise, key, Object.getOwnPropertyDescriptor(Promise, key)!)
+for (const name of ['race', 'any'] as const) {
+  const value = new Proxy(Promise[name], {
+    apply: (...call) => trackRace(() => Reflect.apply(...call)),
+  })
+  Object.defineProperty(EmulatedPromise, name, { value })
+}
 Object.defineProperty(EmulatedPromise.prototype, Symbol.toStringTag, {
   value: 'Promise',
   configurable: true,

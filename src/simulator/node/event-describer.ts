@@ -117,6 +117,8 @@ export interface EventDescription {
    * Whether the event is a low-level detail, such as a TCP handshake, that the timeline leaves out.
    */
   readonly isRoutine?: boolean
+  /** Whether it is only the timeout of a finished call. Call it when the run is over. @internal */
+  readonly isUnusedTimeout?: () => boolean
   /** Whether the event reports I/O, such as a finished file call, rather than a timer. */
   readonly isIo?: boolean
   /** Whether `text` quotes statements, whose effects may be invisible. */

@@ -25,7 +25,12 @@ const periodCountMin = 3
 
 /** The text of a PostgreSQL message lacks its parameters and rows. */
 function getContents(call: Call, part: CallPart): string {
-  return call.protocol === 'postgres' ? part.bytes : formatPart(call, part) || call.name
+  return call.protocol === 'postgres' ? part.bytes : formatForComparison(call, part) || call.name
+}
+
+/** A copy has no detailed version, just as the messages of the run without faults have none. */
+function formatForComparison(call: Call, part: CallPart): string {
+  return formatPart(call, { ...part, message: { ...part.message } })
 }
 
 function identify(call: Call): string {
@@ -83,13 +88,14 @@ export function describeMissingCall(analysis: Analysis): string[] {
   const made = groupBy(calls, getName)
   const expected = baseline.calls.filter((call) => isWork(call) && call.request.at < end)
   const expectedCounts = countBy(expected, getName)
-  const texts = new Set(calls.map(formatRequest))
+  const getText = (call: Call) => formatForComparison(call, call.request) || call.name
+  const texts = new Set(calls.map(getText))
   const missing = expected.find(
     (call) =>
       call.request.at >= faultTime &&
       !periodic.has(call.to) &&
       (made.get(getName(call))?.length ?? 0) < expectedCounts.get(getName(call))! &&
-      !texts.has(formatRequest(call)),
+      !texts.has(getText(call)),
   )
   if (missing === undefined) return []
   const last = made.get(getName(missing))?.at(-1)
@@ -135,7 +141,7 @@ export function describeChangedCall(analysis: Analysis): string[] {
         `${from} sends ${to} ${name} again, in the call of ${time}; without faults it does not.`,
       ]
     if (!reply || !usual?.reply) continue
-    const [actual, usualReply] = [call, usual].map((each) => formatPart(each, each.reply!))
+    const [actual, usualReply] = [call, usual].map((each) => formatForComparison(each, each.reply!))
     if (
       maskIdsAndTimes(actual!) !== maskIdsAndTimes(usualReply!) &&
       quote(actual!) !== quote(usualReply!)

@@ -28,9 +28,15 @@ export function describeBytes(bytes: Uint8Array): string {
   return `<hex ${Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')}>`
 }
 
+/**
+ * The message of a fake's call has placeholders such as `<Key>`, which enter the trace hash. A run
+ * that is being explained adds a version with their contents.
+ */
+export const detailedMessages = new WeakMap<object, unknown>()
+
 /** Copies a message for printing, with a description in place of each byte array. */
 export function revealBytes(value: unknown): unknown {
-  return revealInPart(fitPrintBudget(value), 0)
+  return revealInPart(fitPrintBudget(detailedMessages.get(Object(value)) ?? value), 0)
 }
 
 function revealInPart(value: unknown, depth: number): unknown {
@@ -39,5 +45,7 @@ function revealInPart(value: unknown, depth: number): unknown {
   if (isLongBinary(value)) return summarizeBinary(value)
   const reveal = (part: unknown) => revealInPart(part, depth + 1)
   if (Array.isArray(value)) return value.map(reveal)
+  if (value instanceof Map) return new Map([...value].map(([key, item]) => [key, reveal(item)]))
+  if (value instanceof Set) return new Set([...value].map(reveal))
   return classify(value) === 'record' ? mapValues(value as Fields, reveal) : value
 }

@@ -216,8 +216,9 @@ export function hasEffect({ changes, sends, workStarted, children, description }
 }
 
 /** Whether a step is a detail of the simulator that has no line, such as a TCP handshake. */
-export function isRoutine({ description, children, changes }: Step): boolean {
-  return description?.isRoutine === true && children.length + changes.length === 0
+export function isRoutine({ description, children, changes, sends }: Step): boolean {
+  if (description === undefined || children.length + changes.length > 0) return false
+  return description.isRoutine || (sends.length === 0 && description.isUnusedTimeout?.() === true)
 }
 
 /** Whether a step is a timer without visible effects. It may still have changed a variable. */

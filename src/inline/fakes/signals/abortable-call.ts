@@ -3,6 +3,7 @@
 // decides the outcome while it runs. Otherwise the call rejects at once, with the error that the
 // method would throw, unless the method would resolve or has already granted something.
 
+import { trackCallSignal } from '../../../programs/describe/unused-timeouts.ts'
 import { isObject } from '../../../simulator/data/kind.ts'
 import type { AbortReaction } from '../fake-discoveries.ts'
 import { noteIgnoredSignal } from '../fake-usage.ts'
@@ -69,10 +70,13 @@ export class AbortableCall {
   /** @param rejectCall Rejects the caller's promise, and leaves the request in flight. */
   watch(rejectCall: (error: unknown) => void): void {
     this.rejectCall = rejectCall
-    watchSignal(this.signal, this.use.caller.run, () => {
-      const { isAlive, isDurable } = this.use.caller
-      if (this.isPending && (isAlive || isDurable)) this.reject(this.chooseRejection())
-    })
+    const listen = () =>
+      watchSignal(this.signal, this.use.caller.run, () => {
+        const { isAlive, isDurable } = this.use.caller
+        if (this.isPending && (isAlive || isDurable)) this.reject(this.chooseRejection())
+      })
+    if (this.use.caller.describer === undefined) listen()
+    else trackCallSignal(this.signal, listen)
   }
 
   /** Call it when the reply has arrived, or the connection is lost. */

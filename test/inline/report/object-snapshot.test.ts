@@ -1,0 +1,66 @@
+import { expect, it } from 'vitest'
+import { unwrap } from '../../explore/explain/unwrap.ts'
+import { catchFailure, runOnce } from '../run-once.ts'
+
+class Key {
+  readonly #text: string
+
+  constructor(text: string) {
+    this.#text = text
+  }
+
+  toJSON(): string {
+    return this.#text
+  }
+}
+
+class ApiKey extends Key {}
+
+async function reportCalls(create: (text: string) => unknown): Promise<string> {
+  const { message } = await catchFailure(
+    runOnce(async (sim) => {
+      const db = sim.fake('db', {
+        send: async (_: unknown) => create('reply'),
+        table: (_: unknown) => ({ count: async () => 0 }),
+      })
+      await db.send(create('first'))
+      await db.table(create('second')).count()
+      expect.fail()
+    }),
+  )
+  return unwrap(message)
+}
+
+it.each<[string, (text: string) => unknown]>([
+  ['an object with private fields', (text) => new Key(text)],
+  ['a symbol', Symbol],
+  ['a query string', (text) => new URLSearchParams({ text })],
+])('a call of a fake shows the contents of %s', async (_, create) => {
+  expect(await reportCalls(create)).toMatch(/send\(.*first.* → .*reply.*\n.*table\(.*second/)
+})
+
+it('a class that is named like a credential keeps its contents hidden', async () => {
+  const report = await reportCalls((text) => new ApiKey(`made-up-${text}`))
+  expect(report).not.toContain('made-up')
+  expect(new Set(report.match(/<secret \w+>/g)).size).toBe(3)
+})
+
+it('a state shows the change of a value that has no fields', async () => {
+  const create = (text: string) => ({
+    url: new URL(`http://${text}`),
+    pattern: new RegExp(text),
+    error: new Error(text),
+    role: Symbol(text),
+  })
+  const { message } = await catchFailure(
+    runOnce(async (sim) => {
+      await sim
+        .node('app', () => create('old'))
+        .run((state) => {
+          Object.assign(state, create('new'))
+        })
+      expect.fail()
+    }),
+  )
+  expect(unwrap(message).match(/old\S* → [^,]*new/g)).toHaveLength(4)
+})
