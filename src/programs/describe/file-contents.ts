@@ -14,8 +14,8 @@ import {
   listStateChanges,
 } from '../../simulator/trace/state-changes.ts'
 
-/** Larger data is neither parsed nor compared, and is printed as its size. In bytes. */
-export const INSPECTED_SIZE_MAX = 1 << 20
+/** Of more bytes, only the two ends are printed, unless a write compares them. */
+export const SMALL_SIZE_MAX = 16_384
 
 /** In characters. */
 const VALUE_LENGTH = 140
@@ -45,7 +45,15 @@ export function abridge<Item>(
   ]
 }
 
-/** Formats a whole file, or the data of one call. */
+/** Formats data of any size, at a bounded cost. */
+export function formatData(data: Buffer): string {
+  if (data.length <= SMALL_SIZE_MAX) return formatContents(data.toString('latin1'))
+  // These are long enough to hold the name of a credential that reaches into the printed part.
+  const ends = [data.subarray(0, SMALL_SIZE_MAX / 2), data.subarray(-SMALL_SIZE_MAX / 2)]
+  return quoteText(ends.map((end) => end.toString('latin1')).join('\n'), data.length)
+}
+
+/** Formats a whole file. */
 export function formatContents(bytes: string): string {
   const value = parseJson(bytes)
   return value === undefined ? formatLines(bytes) : formatValue(hideCredentials(value))
@@ -53,7 +61,6 @@ export function formatContents(bytes: string): string {
 
 /** Formats a part of a log. A line without its line break is quoted, even if it is JSON. */
 export function formatLines(bytes: string): string {
-  if (bytes.length > INSPECTED_SIZE_MAX) return `<${bytes.length} bytes>`
   const lines = bytes.split(/(?<=\n)/)
   if (parseJson(lines[0]!) === undefined) return quoteText(bytes)
   const formatLine = (line: string) => {
@@ -124,8 +131,7 @@ function countEqualBytes(before: string, after: string): number {
 
 /** Returns `undefined` unless the bytes are an object or array that can be printed exactly. */
 function parseJson(bytes: string): unknown {
-  if (bytes.length > INSPECTED_SIZE_MAX || !/^\s*[{[]/.test(bytes) || LONG_INTEGER.test(bytes))
-    return undefined
+  if (!/^\s*[{[]/.test(bytes) || LONG_INTEGER.test(bytes)) return undefined
   try {
     return JSON.parse(Buffer.from(bytes, 'latin1').toString())
   } catch {
@@ -138,13 +144,13 @@ function formatValue(value: unknown): string {
 }
 
 /** Long text keeps both ends, because a torn write shows at the end. */
-function quoteText(bytes: string): string {
+function quoteText(bytes: string, size = bytes.length): string {
   const text = hideNamedValues(hideCredentials(bytes) as string)
   // The escape of a binary byte takes four characters.
   const length = BINARY_BYTE.test(text) ? VALUE_LENGTH / 2 : VALUE_LENGTH
   if (text.length <= length) return `'${escapeBytes(text)}'`
   const ends = [text.slice(0, length / 2), text.slice(-length / 2)]
-  return `'${ends.map(escapeBytes).join('…')}' (${bytes.length} bytes)`
+  return `'${ends.map(escapeBytes).join('…')}' (${size} bytes)`
 }
 
 function hideNamedValues(text: string): string {

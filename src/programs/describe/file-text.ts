@@ -6,17 +6,12 @@ import { epoch } from '../../simulator/kernel/epoch.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import type { ContentChange, Inode } from '../files/inode.ts'
 import { toBuffer } from '../sockets/packets.ts'
-import { formatContents, INSPECTED_SIZE_MAX } from './file-contents.ts'
+import { formatData } from './file-contents.ts'
 
 const TWO_PATH_CALLS = /^(rename|copyFile|cp|link|symlink)$/
 const DATA_CALLS = /^(writev?|writeFile|appendFile)$/
 
-function quoteData(data: string | ArrayBufferView): string {
-  const bytes = toBuffer(data)
-  return bytes.length > INSPECTED_SIZE_MAX
-    ? `<${bytes.length} bytes>`
-    : formatContents(bytes.toString('latin1'))
-}
+const quoteData = (data: string | ArrayBufferView) => formatData(toBuffer(data))
 
 /** Shortens a path below the initial working directory. */
 export function shortenPath(path: unknown): string {

@@ -3,13 +3,28 @@ import type { Origin } from './async-calls.ts'
 import type { Action } from './event-notes.ts'
 import {
   formatContents,
+  formatData,
   formatDifference,
   formatLines,
-  INSPECTED_SIZE_MAX,
+  SMALL_SIZE_MAX,
 } from './file-contents.ts'
 
 /** A larger file that is overwritten in place consists of pages, and is not compared whole. */
 const OVERWRITTEN_SIZE_MAX = 4_096
+
+/** Bounds the bytes of large files that one node copies and compares in a run. */
+export class ComparisonBudget {
+  private remaining = 8 * 1_024 * 1_024
+
+  /** Returns the bytes as a string; `null` if they exceed the budget. */
+  copy(bytes: Buffer): string | null {
+    if (bytes.length > SMALL_SIZE_MAX) {
+      if (bytes.length > this.remaining) return null
+      this.remaining -= bytes.length
+    }
+    return bytes.toString('latin1')
+  }
+}
 
 /**
  * A series of `fs` calls that together write one file, such as open, write, fsync and rename. It
@@ -31,6 +46,7 @@ export class FileWrite {
   isObserved = false
   /** What it has changed, once it is complete. */
   difference: string | undefined
+  private readonly budget: ComparisonBudget
   private previousPath: string | undefined
   private isDeleted = false
   /** The size of the file before the write, and the first position that has changed since. */
@@ -39,7 +55,8 @@ export class FileWrite {
   /** The previous contents from `start` on; `null` if they are not kept. */
   private replaced: string | null = ''
 
-  constructor(inode: Inode, path: string) {
+  constructor(inode: Inode, path: string, budget: ComparisonBudget) {
+    this.budget = budget
     this.inode = inode
     this.path = path
     this.previousSize = inode.contents.size
@@ -70,16 +87,15 @@ export class FileWrite {
       }
     }
     if (position >= this.start) return
-    this.replaced =
-      this.replaced === null || this.previousSize - position > INSPECTED_SIZE_MAX
-        ? null
-        : bytes.toString('latin1', position, this.start) + this.replaced
+    if (this.replaced !== null)
+      this.replaced =
+        this.budget.copy(bytes.subarray(position, this.start))?.concat(this.replaced) ?? null
     this.start = position
   }
 
-  /** Whether it has written the whole file, so that a rename publishes it under another name. */
-  get isWholeFile(): boolean {
-    return this.start === 0 && this.previousPath === undefined
+  /** Whether it has filled an empty file, so that a rename only publishes its data. */
+  get isNewFile(): boolean {
+    return this.previousSize === 0 && this.previousPath === undefined
   }
 
   /** @param target the file that had the new name */
@@ -88,10 +104,7 @@ export class FileWrite {
     this.path = path
     this.start = 0
     this.previousSize = target?.contents.size ?? 0
-    this.replaced =
-      this.previousSize > INSPECTED_SIZE_MAX
-        ? null
-        : (target?.contents.bytes.toString('latin1') ?? '')
+    this.replaced = target ? this.budget.copy(target.contents.bytes) : ''
   }
 
   /** Compares the file with its previous contents. Call this before anything else changes it. */
@@ -102,11 +115,11 @@ export class FileWrite {
     this.isDeleted = this.inode.links === 0
     this.isAppend = (this.isAppend || start > 0) && !this.replacesData && !this.previousPath
     this.showsCalls ||= !this.hasData
-    if (replaced === null || bytes.length - start > INSPECTED_SIZE_MAX) {
-      if (!this.showsCalls) this.difference = `${previousSize} bytes → ${bytes.length} bytes`
+    const written = replaced === null ? null : this.budget.copy(bytes.subarray(start))
+    if (replaced === null || written === null) {
+      if (!this.showsCalls) this.difference = `${previousSize} bytes → ${formatData(bytes)}`
       return
     }
-    const written = bytes.toString('latin1', start)
     if (this.replacesData) this.difference = formatDifference(replaced, written, start)
     else this.difference = this.isAppend ? formatLines(written) : formatContents(written)
   }

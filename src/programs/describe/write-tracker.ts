@@ -12,7 +12,7 @@ import type { ContentChange, Inode, NameChange } from '../files/inode.ts'
 import type { Action, EventNotes } from './event-notes.ts'
 import { abridge } from './file-contents.ts'
 import { shortenPath } from './file-text.ts'
-import { FileWrite } from './file-write.ts'
+import { ComparisonBudget, FileWrite } from './file-write.ts'
 
 const CONTINUING_CALLS =
   /^(open|writev?|(write|append)File|f(data)?sync|f?(truncate|chmod|chown)|fstat|close|rename)$/
@@ -43,6 +43,7 @@ export class WriteTracker {
   /** A descriptor keeps the path with which it was opened, although its file may be renamed. */
   private readonly renamedPaths = new WeakMap<Inode, string>()
   private readonly pathsByName = new Map<string, Set<string>>()
+  private readonly budget = new ComparisonBudget()
   private hasCrashes = false
 
   constructor(notes: EventNotes) {
@@ -95,6 +96,8 @@ export class WriteTracker {
   noteContentChange(call: WritingCall, inode: Inode, change: ContentChange): void {
     const write = this.join(call, inode, (open) => open.accepts(change))
     write.addChange(change)
+    // The call of a copy names its source.
+    write.showsCalls ||= call.paths.length > 1
     if (write.hasData) write.origin ??= call.action.origin
   }
 
@@ -105,7 +108,7 @@ export class WriteTracker {
     if (target) this.makeWayFor(call, target)
     if (inode?.kind !== 'file') return
     if (entries.length > 1) {
-      this.join(call, inode, (open) => open.isWholeFile).addRename(call.paths[1]!, target)
+      this.join(call, inode, (open) => open.isNewFile).addRename(call.paths[1]!, target)
       this.renamedPaths.set(inode, shortenPath(path))
     } else if (inode.links === 0) this.join(call, inode, () => false)
   }
@@ -177,11 +180,9 @@ export class WriteTracker {
     // Data leaves when the process blocks, which says nothing about the order of its calls.
     const latest = this.notes.effects.findLast(({ isTraffic }) => !isTraffic)
     if (!write || write !== call.write || !accepts(write) || this.isFollowed(write, latest, call)) {
-      // One call that writes several files, as `cp` does, has no summary.
-      if (call.hasWritten) this.noteDisturbance(call)
       this.endCall(call)
       this.makeWayFor(call, inode)
-      write = new FileWrite(inode, this.renamedPaths.get(inode) ?? call.paths.at(-1)!)
+      write = new FileWrite(inode, this.renamedPaths.get(inode) ?? call.paths.at(-1)!, this.budget)
       this.open.set(inode, write)
       this.callsInProgress.set(write, call)
     }

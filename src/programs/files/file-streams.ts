@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream'
 import { inherits } from 'node:util'
 import type { Callback } from '../builtins/callbacks.ts'
 import { stream } from '../builtins/streams.ts'
+import { currentProcess } from '../emulated-process.ts'
 import { nextTick } from '../loop/jobs.ts'
 import { toBuffer } from '../sockets/packets.ts'
 import { createCodedError } from '../system-error.ts'
@@ -40,6 +41,8 @@ function initializeStream(
   options: Options,
   defaults: object,
 ): Duplex {
+  // The stream opens its file later, in a callback that inherits this source line.
+  currentProcess().describer?.notes.captureOrigin()
   const { fd = null, autoClose = true } = options
   Object.assign(fileStream, {
     path,

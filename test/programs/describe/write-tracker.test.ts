@@ -62,7 +62,11 @@ describe('a completed write is one action', () => {
     ],
     [`fs.truncateSync('wal', 4)`, "truncateSync('wal', 4); wal: - [2] at the end"],
     [`for (const _ of 'xy') fs.writeFileSync('a', data)`, 'writes a: term: 1 → 2, then unchanged'],
-    [`fs.writeFileSync('a', Buffer.alloc(2e6))`, 'writes a: 10 bytes → 2000000 bytes'],
+    [
+      `fs.writeFileSync('a', Buffer.alloc(9e6, 'x'))`,
+      expect.stringMatching(/^writes a: 10 bytes → 'x+…x+' \(9000000 bytes\)$/),
+    ],
+    [`fs.copyFileSync('a', 'b')`, "copyFileSync('a', 'b')"],
     [
       `fs.writeSync(fs.openSync('a', 'r+'), Buffer.from('567'), 1, 1, 8)`,
       "writeSync('a', '6', at 8)",
@@ -100,6 +104,14 @@ describe('the single calls stay', () => {
   ])('under the fault %s', ([fault, pattern]) => {
     const actions = listActions(`try { ${replaceSync} } catch {}`, [at(0, parseFault(fault))])
     expect(actions.join()).toMatch(pattern)
+  })
+
+  test('if a fault delays one', () => {
+    const faults = [at(0, parseFault('hold `fs.rename` #1 on app back by 20 ms'))]
+    expect(listActions(replace, faults).slice(1)).toEqual([
+      "writeFile('b', {term: 2}) completes",
+      "rename('b', 'a') completes; a: term: 1 → 2",
+    ])
   })
 
   test('if the disk ignores the fsync', () => {
@@ -143,6 +155,13 @@ test.for([
 ])('a descriptor is named by its file after %s', ([change, action]) => {
   const code = `const fd = fs.openSync('wal', 'a'); ${change}; fs.writeSync(fd, '[3]\\n')`
   expect(listActions(code).at(-1)).toBe(action)
+})
+
+test('the rename of a file that had contents before is no part of its write', () => {
+  expect(listActions(`fs.writeFileSync('a', data); fs.renameSync('a', 'b')`)).toEqual([
+    'writes a: term: 1 → 2',
+    "renameSync('a', 'b')",
+  ])
 })
 
 test('a timer says which call it starts', () => {

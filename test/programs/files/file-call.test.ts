@@ -112,6 +112,21 @@ test('a report has a disk error before the call that it fails', () => {
   )
 })
 
+test.for([
+  ['await', /200 OK at \d/],
+  ['void', /200 OK(?! at)/],
+])('a report tells whether a reply has waited for its write: %s', ([operator, reply]) => {
+  const app = inlineProgram(`http.createServer(async (_, response) => {
+    ${operator} fs.promises.writeFile('a', 'new.'); response.end() }).listen(80)`)
+  const run = simulated({ seeds: 1, corpus: false }, async (sim) => {
+    sim.node('app', app)
+    await fetch('http://app/')
+    await sim.sleep(ms(50))
+    throw new Error('Failed.')
+  })
+  return expect(run).rejects.toThrow(reply)
+})
+
 test('the rest of a short write can be refused', () => {
   const code = `fs.createWriteStream('b').end('new.').on('error', () => {
     if (fs.statSync('b', { throwIfNoEntry: false })?.size) throw new Error('A part is left.')

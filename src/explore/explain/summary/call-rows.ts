@@ -118,6 +118,7 @@ export function separateLateReplies(rows: readonly Row[], analysis: Analysis): R
     const precedesReply = ({ kind, node, event, arrows }: Row) =>
       (changesMuchLater && event < arrival) ||
       (kind !== 'call' && node === row.node && event < arrival) ||
+      (kind === 'fault' && event === arrival) ||
       arrows.some(
         ({ to, ended, isLost }) =>
           to === row.node && !isLost && (ended?.event ?? arrival) < arrival,

@@ -81,7 +81,8 @@ function formatResult(
   }
   const { sent, ended, isLost } = reply.arrow
   const duration = sent.at - request.arrow.ended!.at
-  if (duration > usualDurationMax || commands.some(({ isOverlapped }) => isOverlapped))
+  const isOverlapped = commands.some((command) => command.isOverlapped)
+  if (duration > usualDurationMax || isOverlapped || followsLocalIo(request, reply, context))
     text += ` at ${formatRoundedTime(sent.at)}`
   if (isLost && call.reply!.isSplit) return `${text}, but ${from} never gets the end of the reply`
   if (isLost) return `${text}, but ${from} never gets the reply${describeGateway(call.reply!)}`
@@ -93,6 +94,16 @@ function formatResult(
     return `${text}, but the end of the reply is delayed until ${formatRoundedTime(completedAt)}`
   if (reply.isHit) return `${text}, but the reply is delayed until ${formatRoundedTime(ended.at)}`
   return isSlow(reply) ? `${text}, and the reply arrives at ${formatRoundedTime(ended.at)}` : text
+}
+
+/** Whether a file call ended before the reply left, although its row comes after that of the call. */
+function followsLocalIo(request: Transit, { arrow }: Transit, { graph }: TextContext): boolean {
+  for (let index = request.arrow.ended!.event + 1; index <= arrow.sent.event; index++) {
+    const { event, description } = graph.byEvent.get(index) ?? {}
+    const isLocalIo = event?.kind === 'timeout' && description?.isIo && !description.isRoutine
+    if (isLocalIo && event.node === arrow.from) return true
+  }
+  return false
 }
 
 /** Formats the arrival of a reply, for a row of its own. */
