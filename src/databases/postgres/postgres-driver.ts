@@ -105,7 +105,7 @@ function createDriver(server: RunningServer, host: DriverHost): Driver {
   }
 
   const { stream: control } = connect({ database: controlDatabase })
-  const database = new RunDatabase(control)
+  const database = new RunDatabase(control, `${server.folder}/data`)
   const sessions = new Sessions(host, server.folder, control, database, connect)
   /** The queries that have failed without a clock. */
   const timedQueries = new Set<unknown>()

@@ -6,6 +6,7 @@ import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import type { MessageStream } from '../message-stream.ts'
 import { quote, quoteName } from './catalog.ts'
 import { execute } from './messages.ts'
+import { ReusedFiles } from './reused-files.ts'
 
 /** The driver's own connection uses this one. */
 export const controlDatabase = 'template1'
@@ -33,11 +34,15 @@ const restoreCatalog = (catalog: string) => `
 export class RunDatabase {
   name = defaultName
   private readonly control: MessageStream
+  private readonly dataDirectory: string
+  private files: ReusedFiles | null = null
+  private canReuseFiles = true
   /** The first name of an application's database that a client of this run asked for. */
   private firstName: string | null = null
 
-  constructor(control: MessageStream) {
+  constructor(control: MessageStream, dataDirectory: string) {
     this.control = control
+    this.dataDirectory = dataDirectory
   }
 
   /** Takes the empty database that the server starts with, which also frees its name. */
@@ -84,14 +89,9 @@ export class RunDatabase {
   /** Replaces it by a copy of the template. Returns the id after which the run's own ids start. */
   reset(): number {
     const { control } = this
-    execute(control, `drop database if exists ${quoteName(this.name)}`)
-    execute(control, 'call restore_catalogs()')
-    this.name = defaultName
-    this.firstName = null
-    execute(
-      control,
-      `create database ${defaultName} template ${template} strategy file_copy oid ${databaseOid}`,
-    )
+    this.drop()
+    if (this.canReuseFiles) this.createWithReusedFiles()
+    else this.createFromTemplate()
     // A copy lacks the owner, the privileges and the settings of its template.
     const isPair = `run.datname = '${defaultName}' and base.datname = '${template}'`
     execute(
@@ -105,6 +105,36 @@ export class RunDatabase {
     // The labels of an enum take even ids, so every run must start after an even one.
     const oid = this.allocateOid()
     return oid % 2 === 0 ? oid : this.allocateOid()
+  }
+
+  private drop(): void {
+    execute(this.control, `drop database if exists ${quoteName(this.name)}`)
+    execute(this.control, 'call restore_catalogs()')
+    this.name = defaultName
+    this.firstName = null
+  }
+
+  private createFromTemplate(): void {
+    execute(
+      this.control,
+      `create database ${defaultName} template ${template} strategy file_copy oid ${databaseOid}`,
+    )
+  }
+
+  /** After any error, this run and all later ones get a full copy. */
+  private createWithReusedFiles(): void {
+    const { control, dataDirectory } = this
+    try {
+      if (this.files === null) {
+        this.createFromTemplate()
+        const [oid] = execute(control, `select oid from pg_database where datname = '${template}'`)
+        this.files = new ReusedFiles(control, dataDirectory, databaseOid, Number(oid))
+      } else this.files.restore(() => this.createFromTemplate())
+    } catch {
+      this.canReuseFiles = false
+      this.drop()
+      this.createFromTemplate()
+    }
   }
 
   private allocateOid(): number {
