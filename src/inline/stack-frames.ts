@@ -25,8 +25,16 @@ export function captureStack(isShallow = false): CapturedStack {
 
 /** Within `body`, the stack trace of an error reaches its async callers. */
 export function withDeepStacks<Result>(body: () => Result): Result {
+  return withStackLimit(deepStackLimit, body)
+}
+
+export function withoutStacks<Result>(body: () => Result): Result {
+  return withStackLimit(0, body)
+}
+
+function withStackLimit<Result>(limit: number, body: () => Result): Result {
   const { stackTraceLimit } = Error
-  Error.stackTraceLimit = deepStackLimit
+  Error.stackTraceLimit = limit
   try {
     return body()
   } finally {

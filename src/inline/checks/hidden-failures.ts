@@ -8,11 +8,15 @@ import type { SimulatedEnvironment } from '../../simulator/simulation/loop/simul
 import type { VirtualFunction } from '../globals/wrappers.ts'
 import { findCurrentNode } from '../run/incarnation.ts'
 import type { RunState } from '../run/run-state.ts'
+import { withoutStacks } from '../stack-frames.ts'
 import { findCustomMatcherError, findVitestExports } from '../vitest/vitest-state.ts'
 
 const observedError = new Proxy(Error, {
   construct(target, args, newTarget) {
-    const error = Reflect.construct(target, args, newTarget)
+    const construct = () => Reflect.construct(target, args, newTarget)
+    // chai replaces the stack trace at once, and each failed attempt of a poll would pay for both.
+    const isChai = newTarget === findVitestExports()?.chai?.AssertionError
+    const error = isChai ? withoutStacks(construct) : construct()
     const node = findCurrentNode()
     if (node?.run.isAwaitingExits === false) node.run.failedAssertions.set(error, node.name)
     return error

@@ -6,6 +6,7 @@ import { isThenable } from '../../simulator/node/step.ts'
 import { trackAssertion } from '../globals/assertions.ts'
 import { wrapFunctions } from '../globals/wrappers.ts'
 import type { Incarnation } from '../run/incarnation.ts'
+import { type MatcherCall, PolledMatcher } from './polled-matcher.ts'
 import { findVitestExports, getPollDefaults, listExpects } from './vitest-state.ts'
 
 /** Times are in ms. */
@@ -72,7 +73,7 @@ function wait(
 /** Retries an assertion. The first attempt that starts after the timeout is the last. */
 async function retry(
   { run }: Incarnation,
-  check: () => Promise<unknown>,
+  check: (isLast: boolean) => Promise<unknown>,
   options: PollOptions,
 ): Promise<unknown> {
   const defaults = getPollDefaults()
@@ -82,7 +83,7 @@ async function retry(
   for (;;) {
     const isLast = performance.now() >= deadline
     try {
-      return await check()
+      return await check(isLast)
     } catch (error) {
       if (isLast) {
         run.expiredWaits.set(error, timedWait)
@@ -94,18 +95,14 @@ async function retry(
   }
 }
 
-/** Records a chain such as `.not.toBe(1)`, and passes it on as a function of an assertion. */
+/** Records a chain such as `.not.toBe(1)`. */
 function recordMatcher(
-  onCall: (match: (assertion: object) => unknown) => unknown,
+  onCall: (call: MatcherCall) => unknown,
   path: readonly PropertyKey[] = [],
 ): unknown {
   return new Proxy(() => {}, {
     get: (_, key) => (key === 'then' ? undefined : recordMatcher(onCall, [...path, key])),
-    apply: (_target, _self, args) =>
-      onCall((assertion) => {
-        const owner = path.slice(0, -1).reduce<object>((it, key) => Reflect.get(it, key), assertion)
-        return Reflect.apply(Reflect.get(owner, path.at(-1)!), owner, args)
-      }),
+    apply: (_target, _self, args) => onCall({ path, args }),
   })
 }
 
@@ -117,8 +114,12 @@ export function wrapPolling(): void {
   for (const expect of listExpects())
     wrapFunctions(expect, 'expect.', {
       poll: (node, [read, options = {}]: [() => unknown, PollOptions?]) =>
-        recordMatcher((match) => {
-          const check = async () => match(expect(await read(), options.message))
+        recordMatcher((call) => {
+          const matcher = new PolledMatcher(expect, call, options.message)
+          const check = async (isLast: boolean) => {
+            const value = await read()
+            return isLast ? matcher.match(value) : matcher.matchOrReuseError(value)
+          }
           return trackAssertion(node, retry(node, check, options))
         }),
     })

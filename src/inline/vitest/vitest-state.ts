@@ -280,9 +280,10 @@ export function takeFinishHooks(): (() => unknown)[] {
   )
 }
 
-interface Expect {
+export interface Expect {
   (value: unknown, message?: string): object
-  getState(): { readonly assertionCalls: number; readonly expectedAssertionsNumber?: number | null }
+  /** Returns the state itself, not a copy. */
+  getState(): { assertionCalls: number; readonly expectedAssertionsNumber?: number | null }
   setState(state: object): void
 }
 
@@ -292,6 +293,17 @@ export function listExpects(): Expect[] {
     context?._local ? context.expect : undefined,
   )
   return [getExpect(), ...locals].filter((expect) => expect !== undefined)
+}
+
+/** Whether an error is that of a built-in matcher. */
+export function isChaiError(error: unknown): boolean {
+  return error instanceof Error && error.constructor === findVitestExports()?.chai?.AssertionError
+}
+
+/** Whether `expect.addEqualityTesters` may have been called. */
+export function mayHaveEqualityTesters(): boolean {
+  const registry = Reflect.get(globalThis, Symbol.for('$$jest-matchers-object'))
+  return registry?.customEqualityTesters?.length !== 0
 }
 
 export function getPollDefaults(): PollDefaults {
