@@ -32,7 +32,7 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Run, Simulation } from '../../simulator/simulation/simulation.ts'
 import { type Call, isLocal } from '../../simulator/trace/calls/call.ts'
 import { hideChangedCredentials } from '../../simulator/trace/credentials.ts'
-import type { TraceEvent } from '../../simulator/trace/journal.ts'
+import type { Journal, TraceEvent } from '../../simulator/trace/journal.ts'
 import { describeRole } from '../../simulator/trace/node-status.ts'
 import { listStateChanges } from '../../simulator/trace/state-changes.ts'
 import { describeThrow } from '../../simulator/trace/violation-text.ts'
@@ -149,6 +149,14 @@ export const handlerKinds: ReadonlySet<string> = new Set([
   'worked',
   'crash',
 ])
+
+/** Returns the event that a node is handling. */
+export function findCurrentEvent(journal: Journal, node: string): TraceEvent {
+  for (let index = journal.length - 1; ; index--) {
+    const event = journal.at(index)!
+    if (event.node === node && handlerKinds.has(event.kind)) return event
+  }
+}
 
 /** Runs a plan step by step, recording the state changes and effects of each event. */
 export function annotateRun(
@@ -414,11 +422,7 @@ class Annotator implements Interceptor {
   }
 
   private findCurrentEvent(node: string): TraceEvent {
-    const journal = this.simulation.journal!
-    for (let index = journal.length - 1; ; index--) {
-      const event = journal.at(index)!
-      if (event.node === node && handlerKinds.has(event.kind)) return event
-    }
+    return findCurrentEvent(this.simulation.journal!, node)
   }
 
   /** Annotates the new journal entries before `end`, whose handlers have all finished. */

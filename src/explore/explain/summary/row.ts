@@ -57,7 +57,7 @@ export interface SummaryStep {
   /** For real code: `source` as it is printed. @internal */
   readonly printedSource?: string
   /** The user's own function that ran, which is printed in place of `source`. @internal */
-  readonly method?: { readonly name: string; readonly source: string }
+  readonly method?: { readonly name: string; readonly source: string; readonly path?: string }
   /** Equal for steps that a reader expects to run the same code, such as calls of one name. @internal */
   readonly sourceKey?: string
   /** The end of `text` that counts similar steps, such as `(3 times, until 2 s)`. @internal */
