@@ -1,10 +1,7 @@
 // Finds the user's own frames in stack traces.
 
-import {
-  deepStackLimit,
-  findSourceLocation,
-  findUserFrames,
-} from '../simulator/kernel/stack-frames.ts'
+import { reportedFiles } from '../programs/describe/call-sites.ts'
+import { deepStackLimit, findUserFrames, parseFrames } from '../simulator/kernel/stack-frames.ts'
 
 /** For polling loops, in which a deep stack trace costs far more than an iteration. */
 const shallowStackLimit = 14
@@ -63,5 +60,8 @@ export function findUserFrame(captured: CapturedStack): string | undefined {
 
 /** Formats a frame as `client.ts:12`, or as `p-retry/index.js:40` if it is in a package. */
 export function formatFrame(frame: string | undefined): string | null {
-  return findSourceLocation(frame)
+  const [parsed] = parseFrames(frame)
+  if (parsed === undefined) return null
+  if (!parsed.path.includes('/node_modules/')) reportedFiles.add(parsed.path)
+  return parsed.location
 }

@@ -6,7 +6,6 @@ import { getReportFolder } from '../corpus/project.ts'
 import { version } from '../corpus/version.ts'
 import type { Explanation } from '../explore/explain/explain.ts'
 import type { Recording } from '../explore/recording/recording.ts'
-import { reportedProgramFiles } from '../programs/describe/call-sites.ts'
 import { renderReportHtml } from '../runner/reports/report-page.ts'
 import { toViewerExplanation } from '../runner/reports/viewer-explanation.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
@@ -28,10 +27,7 @@ export function linkToViewer(
   { key, userFiles, ...origin }: TestReport,
 ): string {
   try {
-    const told = toViewerExplanation(explanation, recording, [
-      ...userFiles,
-      ...reportedProgramFiles,
-    ])
+    const told = toViewerExplanation(explanation, recording, userFiles)
     const html = renderReportHtml(
       recording,
       { engine: version, ...origin, commands: [], told },

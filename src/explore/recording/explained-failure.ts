@@ -1,8 +1,13 @@
 import { equal } from '../../simulator/data/equal.ts'
+import { truncateLine } from '../explain/event-text.ts'
 import type { Explanation } from '../explain/explain.ts'
 import type { Recording } from './recording.ts'
 import type { ExplainedFailure } from './report-origin.ts'
 import { listStepLocations } from './step-locations.ts'
+
+/** The causal trace lists every change, so it grows with the run and with its states. */
+const storyLinesMax = 500
+const storyLineLengthMax = 400
 
 /**
  * Selects what the viewer shows of an explanation, except the source of its steps.
@@ -42,7 +47,10 @@ export function toExplainedFailure(
     script,
     minimal,
     necessary,
-    story: sentences.map(({ event, text }) => ({ entry: event, text })),
+    story: sentences
+      .slice(-storyLinesMax)
+      .map(({ event, text }) => ({ entry: event, text: truncateLine(text, storyLineLengthMax) })),
+    isStoryCut: sentences.length > storyLinesMax,
     summary,
     overview,
     commands: commands.map(({ node, lines }) => ({ node, lines })),

@@ -41,6 +41,8 @@ export interface ExplainedFailure {
   readonly necessary: readonly string[]
   /** The causal trace. */
   readonly story: readonly CausalTraceLine[]
+  /** Whether `story` has only the last lines. */
+  readonly isStoryCut: boolean
   /** What was expected, what happened and which faults were necessary, in a few sentences. */
   readonly summary: readonly string[]
   /** The summary on which the viewer opens. */

@@ -269,6 +269,10 @@ export class NodeDescriber implements EventDescriber {
     return this.drafts.at(-1)?.changes ?? []
   }
 
+  skipChanges(): void {
+    this.state.isComparing = false
+  }
+
   readFields(): Record<string, unknown> {
     return this.state.readFields()
   }

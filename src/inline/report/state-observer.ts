@@ -35,6 +35,7 @@ export class StateObserver {
   private readonly run: ObservedRun
   /** The other nodes that the current event may change directly. */
   private others: StateObserver[] = []
+  isComparing = true
   private isFake = false
   private isDown = false
   private value: unknown
@@ -80,6 +81,7 @@ export class StateObserver {
 
   beginEvent(): void {
     this.isDown = false
+    if (!this.isComparing) return
     this.variables.read()
     this.variables.remember()
     const isAffordable = this.run.foreignWork <= foreignWorkMax
@@ -104,6 +106,7 @@ export class StateObserver {
   endEvent(value: unknown): { changes: Change[]; remarks: string[] } {
     if (!this.isFake) this.value = value
     this.variables.noteValue(this.value)
+    if (!this.isComparing) return { changes: [], remarks: [] }
     this.variables.read()
     const compared = new Set<unknown>()
     const { others } = this

@@ -42,12 +42,12 @@ export function findCallSite(image: ProjectImage, frame: NodeJS.CallSite): CallS
   return { source, ...source.compiled.findSource(generated), isOwn: !isInstalled(source.path) }
 }
 
-/** The paths of the programs' own files that reports have named. The viewer shows excerpts of them. */
-export const reportedProgramFiles = new Set<string>()
+/** The paths of the user's files that reports have named. The viewer shows excerpts of them. */
+export const reportedFiles = new Set<string>()
 
 /** Formats a site as `store.js:31`, or with its package as `steno/lib/index.js:70`. */
 export function formatCallSite({ source, line, isOwn }: CallSite): string {
-  if (isOwn) reportedProgramFiles.add(source.path)
+  if (isOwn) reportedFiles.add(source.path)
   return formatLocation(source.virtualPath, line)
 }
 

@@ -1,5 +1,5 @@
 // A page without the scenario's code cannot recompute states, so one more run records them, with the
-// logs and the words of the report. States are always read around the steps of the summary, and after
+// logs and the words of the report. States are always read around the steps of the report, and after
 // the other events until a budget is spent.
 
 import {
@@ -9,7 +9,6 @@ import {
 } from '../../explore/explain/causal-trace.ts'
 import { removeColors, truncateLine } from '../../explore/explain/event-text.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
-import type { SummaryStep } from '../../explore/explain/summary/row.ts'
 import {
   type Annotations,
   type LogLine,
@@ -35,6 +34,8 @@ import { trimState } from './trimmed-state.ts'
 const stateLengthMax = 20_000
 const stepStatesLengthMax = 2_000_000
 const otherStatesLengthMax = 300_000
+/** Reading even a small state takes requests to the inspector, so it counts as this long. */
+const readingCost = 1_000
 const eventTextLengthMax = 200
 const logLengthMax = 2_000
 /** The lines to keep of one event, and of all events that are not steps. */
@@ -44,13 +45,14 @@ const otherLogsMax = 500
 /** Returns the recording of an explained run with its annotations, unless the run does not repeat. */
 export function annotateRecording(
   scenario: Scenario,
-  { plan, hash, violation, overview }: Explanation,
+  explanation: Explanation,
   recording: Recording,
   vitals?: Int32Array,
 ): Recording {
+  const { plan, hash, violation } = explanation
   const { kind, kinds } = recording.journal
   const handled = [...kind.keys()].filter((event) => handlerKinds.has(kinds[kind[event]!]!))
-  const required = listRequiredStates(overview.steps, handled, recording)
+  const required = listRequiredStates(explanation, handled, recording)
   const requiredCount = sumBy([...required.values()], ({ size }) => size)
   const stateLength = Math.min(stateLengthMax, stepStatesLengthMax / requiredCount)
   const indexesByText = new Map<string, number>()
@@ -63,6 +65,7 @@ export function annotateRecording(
     vitals,
     snapshotsAfter: new Set(),
     afterEvent(event, instances, describers) {
+      for (const describer of describers.values()) describer?.skipChanges?.()
       const lines = [...describers].flatMap(([node, describer]) =>
         (describer?.takeOutput?.() ?? []).map((text) => ({ event, node, text })),
       )
@@ -71,7 +74,7 @@ export function annotateRecording(
         const isRequired = required.get(event)?.has(instance.id)
         if (!isRequired && otherLength > otherStatesLengthMax) continue
         const text = serialize(readState(instance, describers.get(instance.id), stateLength))
-        if (!isRequired) otherLength += text.length
+        if (!isRequired) otherLength += Math.max(text.length, readingCost)
         const index = getOrCreate(indexesByText, text, () => indexesByText.size)
         getOrCreate(stateIndexes, event, () => new Map()).set(instance.id, index)
       }
@@ -90,7 +93,7 @@ export function annotateRecording(
 
 /** By event: the nodes that a step shows after it, or compares with. */
 function listRequiredStates(
-  steps: readonly SummaryStep[],
+  { overview, brief }: Explanation,
   handled: readonly number[],
   { nodes }: Recording,
 ): Map<number, Set<string>> {
@@ -99,13 +102,15 @@ function listRequiredStates(
     const latest = handled[partitionPoint(handled, (other) => other <= event) - 1]
     if (latest !== undefined) getOrCreate(required, latest, () => new Set()).add(node)
   }
-  for (const step of steps) {
-    for (const { id } of nodes) add(id, step.event)
-    for (const [node, event] of listParticipants(step)) {
-      add(node, event - 1)
-      add(node, event)
-    }
+  const addChange = (node: string, event: number) => {
+    add(node, event - 1)
+    add(node, event)
   }
+  for (const step of overview.steps) {
+    for (const { id } of nodes) add(id, step.event)
+    for (const [node, event] of listParticipants(step)) addChange(node, event)
+  }
+  for (const { node, event } of brief.steps) if (node !== null) addChange(node, event)
   return required
 }
 

@@ -1,9 +1,10 @@
-import { normalize } from 'node:path'
+import { basename, normalize } from 'node:path'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { toExplainedFailure } from '../../explore/recording/explained-failure.ts'
 import type { Recording } from '../../explore/recording/recording.ts'
 import type { ExplainedFailure } from '../../explore/recording/report-origin.ts'
 import { listStepLocations } from '../../explore/recording/step-locations.ts'
+import { reportedFiles } from '../../programs/describe/call-sites.ts'
 import { findThrowingFrame } from '../../simulator/trace/violation-text.ts'
 import { readSourceExcerpts } from './source-excerpts.ts'
 
@@ -22,6 +23,11 @@ export function toViewerExplanation(
     .flatMap(listStepLocations)
     .concat(overview.source ?? [])
   const thrownIn = findThrowingFrame(explanation.violation.stack)?.path
-  const files = new Set([...userFiles, ...(thrownIn ? [thrownIn] : [])].map(normalize))
+  const methodFiles = overview.steps.flatMap(({ method }) => method?.path ?? [])
+  const named = [...reportedFiles, ...methodFiles, thrownIn ?? []].flat()
+  // A location has only a file's name, which files that were merely loaded may share.
+  const names = new Set(named.map((path) => basename(path)))
+  const others = userFiles.filter((path) => !names.has(basename(path)))
+  const files = new Set([...named, ...others].map(normalize))
   return { ...failure, sources: readSourceExcerpts(locations, [...files]) }
 }

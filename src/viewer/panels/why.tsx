@@ -192,7 +192,7 @@ function Properties() {
 
 /** The explanation of a failure: the run's inputs and its causal trace. */
 function FailureExplanation({
-  failure: { plan, script, minimal, necessary, story },
+  failure: { plan, script, minimal, necessary, story, isStoryCut },
 }: {
   failure: ExplainedFailure
 }) {
@@ -230,6 +230,7 @@ function FailureExplanation({
           <Button onClick={() => viewer.showFailure()}>Show this run</Button>
         </p>
       )}
+      {isStoryCut && <p>The last {story.length} events that lead to the failure:</p>}
       <ol class="story">
         {story.map(({ entry, text }) => (
           <li key={entry}>

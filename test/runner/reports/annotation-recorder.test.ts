@@ -83,14 +83,16 @@ it('a long run with a large state has bounded annotations', { tags: 'slow' }, as
       }, 1)
       return state
     })
-    await sim.sleep(ms(1_500))
+    await sim.sleep(ms(700))
     expect.fail()
   })
   const annotations = recording.annotations!
   expect(serialize(annotations).length).toBeLessThan(700_000)
   expect(annotations.logs.length).toBeLessThan(600)
+  expect(serialize(failure).length).toBeLessThan(300_000)
+  expect(failure.isStoryCut).toBe(true)
   const ticks = failure.overview.steps.filter(({ node }) => node === 'a')
-  expect(ticks.at(-1)!.at).toBeGreaterThan(ms(1_000))
+  expect(ticks.at(-1)!.at).toBeGreaterThan(ms(500))
   for (const { event, at } of ticks)
     expect(findRecordedState(annotations, 'a', event)!.state).toMatchObject({ count: at / ms(1) })
 })
