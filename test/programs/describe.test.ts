@@ -92,7 +92,7 @@ describe('the description of a Node.js program', () => {
       ),
     })
     expect(lines.slice(2)).toEqual([
-      'client: setTimeout(5 ms) fires | main.js:1 | opens connection #1 to server:80 (main.js:1)',
+      'client: fetch() after 5 ms | main.js:1 | opens connection #1 to server:80 (main.js:1)',
       expect.stringContaining("sends server PUT /next 'x'"),
       "server gets PUT /next 'x' from client",
       "server: readFile('count') → '7' | main.js:2 | sends client 200 OK '7' for PUT /next (main.js:2)",

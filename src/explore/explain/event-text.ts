@@ -54,6 +54,11 @@ export function joinClauses([head = '', ...details]: readonly string[], kind = '
   return `${head}${kind === 'step' ? ':' : ';'} ${details.join('; ')}`
 }
 
+/** Whether a detail of a step is a line that a program has printed. */
+export function isConsoleOutput(detail: string): boolean {
+  return detail.startsWith('> ')
+}
+
 /** Formats the positions of the true flags, from 1: `2 and 4–7`. */
 export function formatRanges(flags: readonly boolean[]): string {
   const ranges = [...groupAdjacent([...flags.keys()], (index) => flags[index])]

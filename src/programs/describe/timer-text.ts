@@ -1,9 +1,9 @@
 /** The source text of a function that only makes one call, such as `() => this.flush()`. */
 const singleCall =
-  /^(?:async\s*)?(?:\(\)\s*=>|function\s*\(\))\s*\{?\s*(?:(?:void|await|return)\s+)?(?:this\.)?([\w$#.]+)\([^()]*\);?\s*\}?$/
+  /^(?:async\s*)?(?:\(\)\s*=>|function\s*\(\))\s*\{?\s*(?:(?:void|await|return)\s+)?(?:[\w$#]+\.)*([\w#]+)\([^()]*\);?\s*\}?$/
 
 /** These say nothing about the purpose of a timer. */
-const genericNames = /^(?:.?.?|res|resolve|reject|callback|.*\.(?:call|apply))$/
+const genericNames = /^(?:.?.?|res|resolve|reject|callback|call|apply|done)$/
 
 /**
  * Describes a timer that fires by its callback, as in `flush() after 5 ms` or `poll() every 1 s`.

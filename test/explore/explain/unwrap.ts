@@ -23,7 +23,7 @@ function joinStep(text: string, indent: number): string {
     .split(/\n +(?=◆)/)
   const [head = '', ...details] = body.split(/\n +/)
   const isCall = /^\S+ (?:calls|sends|connects|gets .*'s reply)|answered by/.test(head)
-  const isBody = /^(?:\$\w+=)?\{/.test(details[0] ?? '')
+  const isBody = /^(?:\$\w+=)?[{→]/.test(details[0] ?? '')
   const separator = isCall ? '; ' : ': '
   const joined = details.length === 0 ? '' : (isBody ? ' ' : separator) + details.join('; ')
   return [head.replace(remarks, (end) => joined + end), ...departure].join(' ')

@@ -69,7 +69,9 @@ function createRow(
         overwrites && !transit.arrow.isReply ? describeOverwrite(overwrites, context) : ''
       const handlings = handled.map((each) => ({
         arrow: each.arrow,
-        effects: listLocalEffects(each.delivery!, context).join('; ') + getRemark(each),
+        effects: listLocalEffects(each.delivery!, context).map((text, index) =>
+          index === 0 ? text + getRemark(each) : text,
+        ),
       }))
       const details = formatHandlings(handlings)
       if (handled.some((each) => precedesFailedCheck(each.delivery!, context)))

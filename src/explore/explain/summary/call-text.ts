@@ -7,7 +7,7 @@ import { ms } from '../../../simulator/kernel/time.ts'
 import { parseConnection } from '../../../simulator/node/connection.ts'
 import type { CallPart } from '../../../simulator/trace/calls/call.ts'
 import { type DescribedCall, isRefused } from '../described-calls.ts'
-import { formatRoundedTime } from '../event-text.ts'
+import { formatRoundedTime, isConsoleOutput } from '../event-text.ts'
 import { revealBytes } from '../timeline/byte-text.ts'
 import {
   formatJsonAsMessage,
@@ -122,18 +122,26 @@ export function formatReply(call: DescribedCall, context: TextContext): string {
   return `${formatCaller(call)} gets ${extent}${to}'s reply to ${request}${result}`
 }
 
-/** Returns a detail for each node that did something. Peers that did the same share one. */
+/** Returns a detail for the effects at each node, and for each line of its output. Equal peers share them. */
 export function formatHandlings(handlings: readonly Handling[], hasSeveralPeers = false): string[] {
   const ordered = sortBy(handlings, ({ arrow }) => arrow.ended!.event)
   const groups = groupAdjacent(
-    ordered.filter(({ effects }) => effects !== ''),
-    ({ arrow, effects }) => (arrow.isReply ? arrow : effects),
+    ordered.filter(({ effects }) => effects.length > 0),
+    ({ arrow, effects }) => (arrow.isReply ? arrow : effects.join()),
   )
-  return [...groups].map((group) => {
+  return [...groups].flatMap((group) => {
     const [{ arrow, effects }] = group as [Handling]
     const nodes = group.map((handling) => handling.arrow.to).join(', ')
     const trigger = hasSeveralPeers && arrow.isReply ? `, on ${arrow.from}'s reply` : ''
-    return `${nodes}${trigger}: ${effects}`
+    const lines = groupAdjacent(
+      effects.keys(),
+      (index) => isConsoleOutput(effects[index]!) && index,
+    )
+    return [...lines].map((indexes, line) => {
+      const text = indexes.map((index) => effects[index]).join('; ')
+      const subject = line === 0 ? nodes + trigger : nodes
+      return `${subject}${isConsoleOutput(text) ? '' : ':'} ${text}`
+    })
   })
 }
 

@@ -8,7 +8,7 @@ const effectSource = / \(([^\s()]+:\d+)(?: in ([^\s(),]+))?(, via [^()]+)?\)/g
 
 /**
  * Leaves out the line of an effect if the previous effect with its verb has the same. An async call
- * is named where it changes within a step, and only if another step names it too.
+ * is named where it changes within a step, and only if the head of a step names it too.
  * @param texts The head and the details of each row.
  */
 export function omitRepeatedSources(
@@ -21,19 +21,18 @@ export function omitRepeatedSources(
       const [, line] = [...effect.matchAll(effectSource)].at(-1) ?? []
       if (line !== undefined) verbs.set(line, effect.split(/\W/, 1)[0]!)
     }
-  const calls = texts.map((clauses) => new Set(clauses.join().match(/[\w$.]+#\d+/g)))
+  const calls = texts.map(([head = '']) => /^\S+ \[(.+?)\]/.exec(head)?.[1])
   const latestLines = new Map<string, string>()
   return texts.map(([head = '', ...details], index) => {
-    let latestCall = /^\S+ \[(.+?)\]/.exec(head)?.[1]
+    let latestCall = calls[index]
     const shorten = (source: string, line: string, call: string | undefined) => {
       const verb = verbs.get(line)
       if (verb === undefined) return source
       const isRepeated = latestLines.get(verb) === line
-      const isLinked =
-        call !== latestCall && calls.some((named, other) => other !== index && named.has(call!))
+      const isLinked = call !== undefined && call !== latestCall && calls.includes(call)
       latestLines.set(verb, line)
       latestCall = call
-      if (!isRepeated) return source
+      if (!isRepeated) return isLinked ? source : source.replace(` in ${call}`, '')
       return isLinked ? ` (in ${call})` : ''
     }
     return [head, ...details.map((detail) => detail.replace(effectSource, shorten))]

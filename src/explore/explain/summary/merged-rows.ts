@@ -2,6 +2,7 @@
 // and an operation with the call that performed it. This follows the selection, and does not affect it.
 
 import { groupAdjacent } from '../../../simulator/data/collections.ts'
+import type { TraceEvent } from '../../../simulator/trace/journal.ts'
 import { type Analysis, precedesFailedCheck } from '../analysis.ts'
 import { formatRoundedTime } from '../event-text.ts'
 import { createTextContext, type Detail, type TextContext } from '../timeline/text-context.ts'
@@ -59,22 +60,41 @@ function createBroadcastRow(rows: readonly Row[]): Row {
 /** An operation takes the position of the call whose reply completed it. */
 function mergeOperations(rows: readonly Row[]): Row[] {
   const replacements = new Map<Row, Row[]>()
+  // The start of an operation of several rows stays where it happened.
+  const impliedStarts = new Set<TraceEvent>()
   for (const row of rows) {
     const call = row.operation && findCompletingCall(row, rows)
-    if (call) replacements.set(row, []).set(call, [createOperationRow(row, call, rows)])
+    if (call === undefined) continue
+    replacements.set(row, []).set(call, [createOperationRow(row, call)])
+    if (isFirstRow(call, row, rows)) impliedStarts.add(row.operation!.invoked)
   }
-  const merged = rows.flatMap((row) => replacements.get(row) ?? row)
-  const implied = new Set(merged.flatMap((row) => row.implied ?? []))
-  const onlyInvokes = ({ kind, isFault, repetitions = [], steps: [step] }: Row) =>
-    kind === 'step' &&
-    !isFault &&
-    step?.event.kind === 'timeout' &&
-    step.description?.hasStatements !== true &&
-    [repetitions, step.changes, step.description?.localEffects ?? []].flat().length === 0 &&
-    step.sends.every(({ to, call }) => to === null || call !== 0) &&
-    step.children.length > 0 &&
-    step.children.every((child) => implied.has(child))
-  return merged.filter((row) => !onlyInvokes(row))
+  return rows.flatMap(
+    (row) => replacements.get(row) ?? (onlyInvokes(row, impliedStarts) ? [] : row),
+  )
+}
+
+/** Whether a row has nothing to say but that some of `invocations` happen. */
+function onlyInvokes(row: Row, invocations: ReadonlySet<TraceEvent>): boolean {
+  const { kind, isFault, repetitions = [], steps } = row
+  if (kind !== 'step' || isFault || steps[0]?.event.kind !== 'timeout') return false
+  const { description, changes, sends, children } = steps[0]
+  return (
+    description?.hasStatements !== true &&
+    [repetitions, changes, description?.localEffects ?? []].flat().length === 0 &&
+    sends.every(({ to, call }) => to === null || call !== 0) &&
+    children.length > 0 &&
+    children.every((child) => invocations.has(child))
+  )
+}
+
+function isFirstRow(callRow: Row, { steps: [invocation] }: Row, rows: readonly Row[]): boolean {
+  const { from, request } = callRow.call!
+  const isEarlierAttempt = ({ call }: Row) =>
+    call?.from === from &&
+    !call.isHandshake &&
+    call.request.sentIn! >= invocation!.event.index &&
+    call.request.at < request.at
+  return !callRow.arrows[0]!.isReply && !rows.some(isEarlierAttempt)
 }
 
 /** Returns nothing if several calls or operations end in the same step. */
@@ -89,25 +109,17 @@ function findCompletingCall(operation: Row, rows: readonly Row[]): Row | undefin
   return isOwn && row.repetitions?.length === operation.repetitions?.length ? row : undefined
 }
 
-function createOperationRow(operationRow: Row, callRow: Row, rows: readonly Row[]): Row {
+function createOperationRow(operationRow: Row, callRow: Row): Row {
   const { text, invoked, returned } = operationRow.operation!
-  const { from, to, request } = callRow.call!
-  const isEarlierAttempt = ({ call }: Row) =>
-    call?.from === from &&
-    !call.isHandshake &&
-    call.request.sentIn! >= invoked.cause! &&
-    call.request.at < request.at
-  // The start of an operation of several rows stays where it happened.
-  const isWhole = !callRow.arrows[0]!.isReply && !rows.some(isEarlierAttempt)
+  const { from, to } = callRow.call!
   const interval = [invoked, returned!].map(({ at }) => formatRoundedTime(at)).join(' to ')
   return {
     ...callRow,
     kind: 'operation',
     parts: [callRow],
     steps: [...callRow.steps, ...operationRow.steps],
-    implied: isWhole ? [invoked, returned!] : [returned!],
     format(context) {
-      const call = callRow.format(context)
+      const call = callRow.format({ ...context, impliedResult: returned! })
       const namesPeer = text.endsWith(`answered by ${to}`)
       const exchange = namesPeer ? call.head.replace(`${from} calls ${to}: `, '') : call.head
       return { ...call, head: `${text} (${interval})`, details: [exchange, ...call.details] }

@@ -49,7 +49,6 @@ export function formatRows(
   const context = {
     ...createTextContext(analysis, new Map(shown), detail, printer),
     folded,
-    implied: new Set(rows.flatMap(({ implied = [] }) => implied)),
     ...(!refersByTime && { callNumbers: numberCalls(rows) }),
   }
   const texts = rows.map((row) => {

@@ -31,7 +31,7 @@ export interface Arrow {
 /** What the recipient of a request or reply did with it. */
 export interface Handling {
   readonly arrow: Arrow
-  readonly effects: string
+  readonly effects: readonly string[]
 }
 
 /** One line of a failure's summary. */
@@ -96,8 +96,6 @@ export interface Row
   }
   /** For a merged row: the rows of its calls. */
   readonly parts?: readonly Row[]
-  /** The events that its head reports, which no step then lists among its effects. */
-  readonly implied?: readonly TraceEvent[]
   /** Set if its call replaces a write that the caller has not seen. */
   readonly overwrites?: Overwrite | undefined
   /** The later rows that are counted on this one. */

@@ -1,6 +1,7 @@
 import {
   alignRight,
   formatRoundedTime,
+  isConsoleOutput,
   joinClauses,
   lineLengthMax,
   shortenSource,
@@ -80,7 +81,9 @@ function formatStep(prefix: string, step: SummaryStep, source: string): string[]
   const indent = ' '.repeat(prefix.length + detailIndent)
   const line = prefix + joinClauses(clauses, kind) + remarks
   const marks = departure === undefined ? [] : wrapAfter(indent, `◆ ${departure}`)
-  if (line.length <= lineLengthMax) return [line, ...marks]
+  // Beside the source line of an effect, that of the step could not be told from it.
+  const hasTwoSources = source !== '' && /:\d+\)$/.test(clauses.slice(1).join())
+  if (line.length <= lineLengthMax && !hasTwoSources) return [line, ...marks]
   const isLongCall = kind === 'call' && (prefix + clauses[0] + remarks).length > lineLengthMax
   const [head, ...details] = isLongCall ? moveBodyToDetails(clauses) : clauses
   return [
@@ -94,7 +97,7 @@ function formatStep(prefix: string, step: SummaryStep, source: string): string[]
 }
 
 function moveBodyToDetails([head = '', ...details]: readonly string[]): string[] {
-  const [, title, body] = /^([^{[('"→]+) ((?:\$\w+=)?\{.*)$/.exec(head) ?? []
+  const [, title, body] = /^([^{[('"→]+) ((?:\$\w+=)?[{→].*)$/.exec(head) ?? []
   return body === undefined ? [head, ...details] : [title!, body, ...details]
 }
 
@@ -103,8 +106,7 @@ function packDetails(indent: string, details: readonly string[]): string[] {
   const lines: string[] = []
   for (const [index, detail] of details.entries()) {
     const longer = `${lines.at(-1)}; ${detail}`
-    const mayJoin =
-      index > 0 && ![details[index - 1]!, detail].some((text) => text.startsWith('> '))
+    const mayJoin = index > 0 && ![details[index - 1]!, detail].some(isConsoleOutput)
     if (mayJoin && longer.length <= lineLengthMax) lines[lines.length - 1] = longer
     else lines.push(...wrapAfter(indent, detail))
   }

@@ -2,12 +2,14 @@
 
 import { groupAdjacent } from '../../../simulator/data/collections.ts'
 import { cutMiddle } from '../../../simulator/data/format.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { TraceEvent } from '../../../simulator/trace/journal.ts'
 import { formatOutput } from '../../../simulator/trace/message-text.ts'
-import { removeColors } from '../event-text.ts'
+import { isConsoleOutput, removeColors } from '../event-text.ts'
 import { annotateReadings } from './clock-readings.ts'
-import { shortenPayloads } from './payload-text.ts'
+import { formatJsonAsMessage, shortenPayloads } from './payload-text.ts'
 import { mergeSaves } from './saved-changes.ts'
+import { omitTimestamp } from './short-forms.ts'
 import { chooseWithinLength, formatChanges } from './state-text.ts'
 import type { Step } from './steps.ts'
 import type { TextContext } from './text-context.ts'
@@ -22,26 +24,28 @@ const continuedOutput = /^std(?:out|err): (?: {2}|[\]}]$)/
 /** Lists what a step changed, did and reported at its own node. */
 export function listLocalEffects(step: Step, context: TextContext, listsCalls = false): string[] {
   const { description } = step
-  const { messageLength, isImportant, relevance, implied } = context
+  const { messageLength, isImportant, relevance, impliedResult } = context
   const described = (listsCalls ? description?.effects : description?.localEffects) ?? []
   const { changes, effects } = mergeSaves(step, described)
   const actions = effects.map((text) => shortenPayloads(text, step, context))
   const length = relevance.required.has(step) ? messageLength : outputLength
   const isDetail = ({ kind, detail }: TraceEvent) =>
     kind === 'note' && continuedOutput.test(String(detail)) && !isImportant(String(detail))
-  const children = step.children.filter((child) => !implied?.has(child))
+  const children = step.children.filter((child) => child !== impliedResult)
   const shown = description && !listsCalls ? children.filter((it) => !isDetail(it)) : children
-  const reports = shown.map(({ kind, detail }) =>
-    formatChild(kind, annotateReadings(detail, step, context), length, context),
+  const reports = shown.map(({ kind, detail, at }) =>
+    kind === 'note'
+      ? formatNote(removeColors(String(detail)), at)
+      : formatChild(kind, annotateReadings(detail, step, context), length, context),
   )
-  if (shown.length < children.length) reports.push('…')
+  if (shown.length < children.length) reports.push('> …')
   // A program's output has no quotes, so each line of it stands alone.
-  const reportGroups = groupAdjacent(abridge(reports, context), (text) => text.startsWith('> '))
+  const reportGroups = groupAdjacent(abridge(reports, context), isConsoleOutput)
   return [
     formatChanges({ ...step, changes }, context),
     abridge(actions, context).join(', '),
     ...[...reportGroups].flatMap((texts) =>
-      texts[0]!.startsWith('> ') ? texts : texts.join(', '),
+      isConsoleOutput(texts[0]!) ? texts : texts.join(', '),
     ),
   ].filter((text) => text !== '')
 }
@@ -54,9 +58,12 @@ function abridge(texts: readonly string[], { messageLength, isImportant }: TextC
   )
 }
 
-function formatNote(note: string): string {
-  const text = cutMiddle(removeColors(note), noteLength)
-  return /^std(?:out|err): /.test(text) ? `> ${text.replace(/^stdout: /, '')}` : `notes "${text}"`
+/** Formats a program's output as `> text`, without a timestamp that only repeats the step's time. */
+function formatNote(note: string, at: Micros): string {
+  const [, stream, line] = /^(stdout|stderr): (.*)$/s.exec(note) ?? []
+  if (line === undefined) return `notes "${cutMiddle(note, noteLength)}"`
+  const text = omitTimestamp(line, at)
+  return `> ${stream === 'stderr' ? 'stderr: ' : ''}${cutMiddle(formatJsonAsMessage(text), noteLength)}`
 }
 
 function formatChild(
@@ -66,7 +73,6 @@ function formatChild(
   { formatValue }: TextContext,
 ): string {
   if (kind === 'invoke') return `invokes ${formatValue(detail, length)}`
-  if (kind === 'note') return formatNote(String(detail))
   if (kind === 'output') return `outputs ${formatOutput(detail, length, formatValue)}`
   const { outcome, output } = detail as { readonly outcome: string; readonly output: unknown }
   const verb = outcome === 'ok' ? 'returns' : 'fails'

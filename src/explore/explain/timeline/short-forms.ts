@@ -2,6 +2,7 @@
 // different forms: an id keeps as much as tells it from all others, and a time is not rounded.
 
 import { epoch, epochDay } from '../../../simulator/kernel/epoch.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
 
 const idPatterns = [
   // A UUID.
@@ -42,6 +43,14 @@ export function isUnixTime(value: unknown): boolean {
 
 export function hasClockReading(text: string): boolean {
   return shortenReadings(text) !== text
+}
+
+/** Removes the timestamp that starts a line of a log, if it only repeats the time `at`. */
+export function omitTimestamp(line: string, at: Micros): string {
+  const now = `ISO${shortenReadings(String(epoch + Math.floor(at / 1_000)))}`
+  return line.replace(/^\[?(\S+Z)\]? /, (match, time) =>
+    shortenReadings(time) === now ? '' : match,
+  )
 }
 
 /** Makes texts equal that differ only in random ids and clock readings. */

@@ -25,8 +25,8 @@ export interface TextContext extends Analysis, Detail {
   readonly folded?: ReadonlySet<Step>
   /** The number of the line that has each call's request. */
   readonly callNumbers?: ReadonlyMap<DescribedCall, number>
-  /** The starts and results of operations that the head of a line reports. */
-  readonly implied?: ReadonlySet<TraceEvent>
+  /** The end of an operation that the head of the line reports already. */
+  readonly impliedResult?: TraceEvent
   /** Whether a text of real code contains a value that the failure names. */
   isImportant(text: string): boolean
   /** Whether the property reads a field. */

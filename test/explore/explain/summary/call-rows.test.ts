@@ -85,7 +85,7 @@ it.each([
     await (await fetch('http://api/')).json()
     expect.fail()
   })
-  expect(text).toContain('200 OK {"left":10}')
+  expect(text).toContain('→ {left: 10}')
 })
 
 it('calls that differ only in their ids share a row', { tags: 'slow' }, async () => {
@@ -147,7 +147,7 @@ it("a program's row has only the first line of an error that it prints", async (
     await fetch('http://app/')
     expect.fail()
   })
-  expect(text).toContain('app: notes "stderr: Error: no stock", …')
+  expect(text).toContain('app > stderr: Error: no stock; app > …')
 })
 
 it('calls that return a few different values share a row for each', { tags: 'slow' }, async () => {

@@ -104,7 +104,9 @@ it('a message that only replaces a timer says so, and the timer says when it was
     expect.fail()
   })
   expect(summary).toContain('from test: cancels setTimeout(40 ms), sets setTimeout(90 ms)')
-  expect(summary).toMatch(/(\d ms) +valve gets.*fires \(set at \1\): isOpen: true → false/s)
+  expect(summary).toMatch(
+    /(\d)\. +\d ms +valve gets.*close\(\) after 90 ms \(set in step \1\): isOpen: true → false/s,
+  )
 })
 
 it('the changes of a slow reply are printed after what happened before it', async () => {

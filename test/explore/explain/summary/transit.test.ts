@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { summarizeTest } from '../inline-summary.ts'
 
 it.each([
-  ['request', 100, /! +0 ms {2}db never gets put\(\) from test.*`put` fails/s],
+  ['request', 100, /! 1\. +0 ms {2}db never gets put\(\) from test.*`put` fails/s],
   ['reply', 3_500, /test calls db: put\(\).*but test never gets the reply.*`put` fails/s],
 ])('a %s that outlives its connection to a fake is reported as lost', async (_, time, rows) => {
   const summary = await summarizeTest(

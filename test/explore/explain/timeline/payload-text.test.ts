@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import {
+  formatJsonAsMessage,
   formatShortBytes,
   formatShortValue,
 } from '../../../../src/explore/explain/timeline/payload-text.ts'
@@ -37,4 +38,14 @@ it('shortens the JSON body of a request as a value', () => {
 it('does not round a long integer', () => {
   const body = `{"id":9007199254740993,"text":"${'-'.repeat(500)}"}`
   expect(formatShortBytes(body, limit(100))).toContain('9007199254740993')
+})
+
+it.each([
+  ['PUT /a {"b":[1,2],"c-d":"e:f, \\"g\\":"}', 'PUT /a {b: [1, 2], "c-d": "e:f, \\"g\\":"}'],
+  ['{"id": 12345678901234567890}', '{id: 12345678901234567890}'],
+  [`a gets '{"b":1}\\n' from c`, 'a gets {b: 1} from c'],
+  [`'set a {"b":1}'`, `'set a {"b":1}'`],
+  ['{"a":"b…:1}', '{"a":"b…:1}'],
+])('the data %s is printed as %s', (text, printed) => {
+  expect(formatJsonAsMessage(text)).toBe(printed)
 })

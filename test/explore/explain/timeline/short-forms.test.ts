@@ -1,6 +1,9 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { createShortener } from '../../../../src/explore/explain/timeline/short-forms.ts'
+import {
+  createShortener,
+  omitTimestamp,
+} from '../../../../src/explore/explain/timeline/short-forms.ts'
 import { epoch } from '../../../../src/simulator/kernel/epoch.ts'
 
 const shortenAll = (texts: readonly string[]) => texts.map(createShortener(texts))
@@ -38,4 +41,9 @@ it('values that differ never look equal', () => {
       expect(new Set(shortenAll(values)).size).toBe(values.length)
     }),
   )
+})
+
+it('a line of a log keeps its timestamp only if that differs from the time of its step', () => {
+  const line = '[2025-01-01T00:00:06.871Z] elected'
+  expect([6_871_700, 6_872_000].map((at) => omitTimestamp(line, at))).toEqual(['elected', line])
 })
