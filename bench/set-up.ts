@@ -23,10 +23,19 @@ interface Case {
 
 interface Sample {
   readonly seconds: number
-  readonly work: { readonly runs: number; readonly hasFailed: boolean }
+  readonly work: {
+    readonly runs: number
+    readonly hashes: readonly string[]
+    readonly hasFailed: boolean
+  }
 }
 
-const cases: readonly Case[] = [{ name: 'express', file: 'express.mjs' }]
+const cases: readonly Case[] = [
+  { name: 'express', file: 'express.mjs' },
+  { name: 'gossip', file: 'gossip.mjs', hasBug: true },
+  { name: 'sql-40', file: 'sql.mjs', env: { TABLES: '40' } },
+  { name: 'sql-120', file: 'sql.mjs', env: { TABLES: '120' } },
+]
 
 const vitestConfig = `export default {
   test: {
@@ -88,7 +97,9 @@ function measureRow(testCase: Case, projects: readonly string[]): string[] {
       const { seconds, work } = measure(testCase, project)
       firstWork ??= work
       assert.equal(work.hasFailed, testCase.hasBug ?? false, 'The verdict is wrong.')
-      assert.deepEqual(work, firstWork)
+      // Releases shrink a failure in different steps, but must arrive at the same run.
+      if (testCase.hasBug) assert.deepEqual(work.hashes, firstWork.hashes)
+      else assert.deepEqual(work, firstWork)
       times[index]!.push(seconds)
     }
   }
