@@ -4,8 +4,11 @@
 
 import { installGlobals } from './globals/install.ts'
 import { enterHermeticMode } from './real-sockets/hermetic-mode.ts'
+import { watchForSkippedReplay } from './saved/test-file-end.ts'
 import { observeTestRunners } from './scheduling/test-runners.ts'
 
 installGlobals()
 enterHermeticMode()
 observeTestRunners()
+// Under vitest's `isolate: false`, only setup files are evaluated again for each test file.
+watchForSkippedReplay()
