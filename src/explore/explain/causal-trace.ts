@@ -255,9 +255,7 @@ class Annotator implements Interceptor {
     while (this.simulation.step())
     const run = this.simulation.run()
     this.annotateUpTo(journal.length)
-    for (const describer of this.describers.values())
-      for (const [index, description] of describer?.listRevisions?.() ?? [])
-        this.descriptions.set(index, description)
+    if (run.violations.length === 0) this.reviseDescriptions()
 
     this.effects.recordHits(run.calls!)
     const entries = attributeScriptEntries(
@@ -421,6 +419,12 @@ class Annotator implements Interceptor {
     )
   }
 
+  private reviseDescriptions(): void {
+    for (const describer of this.describers.values())
+      for (const [index, description] of describer?.listRevisions?.() ?? [])
+        this.descriptions.set(index, description)
+  }
+
   private findCurrentEvent(node: string): TraceEvent {
     return findCurrentEvent(this.simulation.journal!, node)
   }
@@ -432,6 +436,8 @@ class Annotator implements Interceptor {
       const event = this.simulation.journal!.at(this.events.length)!
       this.events.push(event)
       const { index, kind, node } = event
+      // The crash of a node whose handler threw comes later, and must not change the report.
+      if (kind === 'violation') this.reviseDescriptions()
       if (node === null) continue
       if (handlerKinds.has(kind) || kind === 'lost')
         this.descriptions.set(index, this.describe(event))

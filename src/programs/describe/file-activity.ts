@@ -96,7 +96,7 @@ export class FileActivity {
       origin: this.notes.captureOrigin(),
     }
     const paths = listTouchedPaths(name, args, this.paths)
-    const call: RunningCall = { action, paths, changeCount: 0 }
+    const call: RunningCall = { action, paths, isSync, changeCount: 0 }
     this.writes.beginCall(name, call)
     if (!isSync)
       this.notes.started.push({ ...action, text: `starts ${name}('${paths.join("', '")}')` })

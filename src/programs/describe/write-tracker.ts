@@ -21,6 +21,7 @@ const CONTINUING_CALLS =
 export interface WritingCall {
   readonly action: Action
   readonly paths: readonly string[]
+  readonly isSync?: boolean
   /** The write that it has begun or may continue. */
   write?: FileWrite | undefined
   /** Whether it has changed or synced the file of `write`. */
@@ -98,7 +99,10 @@ export class WriteTracker {
     write.addChange(change)
     // The call of a copy names its source.
     write.showsCalls ||= call.paths.length > 1
-    if (write.hasData) write.origin ??= call.action.origin
+    // A synchronous write is a part of its step, so it needs no name such as `save#2`.
+    const { origin } = call.action
+    if (write.hasData)
+      write.origin ??= call.isSync && origin ? { ...origin, call: undefined } : origin
   }
 
   /** Call this before the change is applied. */

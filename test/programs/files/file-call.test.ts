@@ -127,6 +127,11 @@ test.for([
   return expect(run).rejects.toThrow(reply)
 })
 
+test('a write that precedes an uncaught error is reported as complete', () => {
+  const code = `setTimeout(() => { fs.writeFileSync('a', 'new.', { flush: true }); throw new Error('Late.') }, 5)`
+  return expect(check(code, { full: true })).rejects.toThrow("writes and syncs a: 'old.' → 'new.'")
+})
+
 test('the rest of a short write can be refused', () => {
   const code = `fs.createWriteStream('b').end('new.').on('error', () => {
     if (fs.statSync('b', { throwIfNoEntry: false })?.size) throw new Error('A part is left.')
