@@ -24,17 +24,23 @@ import { getOrCreate } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { undoShift } from './column-shifts.ts'
+import { canCompileAsLiteral } from './json-literal.ts'
 import { type Lowered, lower, moduleParameters } from './lowering.ts'
 import { lowerModule } from './module-lowering.ts'
 import { getChildren, type SyntaxNode } from './syntax.ts'
 
 /** The serializable result of compiling and lowering a file, as stored in the cache. */
-interface Translated extends Lowered, Partial<Omit<CompiledFile, 'code'>> {}
+interface Translated extends Lowered, Partial<Omit<CompiledFile, 'code'>> {
+  /** The text of a JSON file, to run in place of `code`, which stays a part of a program's hash. */
+  readonly jsonLiteral?: string
+}
 
 /** A file that is ready to be run by any number of processes. */
 export interface Compiled extends Translated {
   /** Hashes of the files that it was compiled from. */
   readonly inputs: InputHashes
+  /** The hash of the real file's text; empty for text that a process has supplied. */
+  readonly textHash: string
   /** For an ES module, a generator function that yields its imports and awaited values. */
   readonly run: (...parameters: unknown[]) => unknown
   /** Maps a position in `run` to the source. */
@@ -54,9 +60,15 @@ const loweringVersion = isSource
  */
 export function compileProgramFile(path: string, forceModule = false): Compiled {
   try {
-    const { value, inputs } = withCache(`${loweringVersion}\n${path}\n${forceModule}`, (read) =>
-      translate(path, readSource(path, read), read, forceModule),
-    )
+    const { value, inputs } = withCache(`${loweringVersion}\n${path}\n${forceModule}`, (read) => {
+      const text = readSource(path, read)
+      const isLiteral = path.endsWith('.json') && canCompileAsLiteral(text)
+      return {
+        ...translate(path, text, read, forceModule),
+        ...(isLiteral && { jsonLiteral: text }),
+        textHash: hashText(text),
+      }
+    })
     return link(path, value, inputs)
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error
@@ -89,7 +101,8 @@ export function compileWrittenFile(path: string, text: string): Compiled {
 /** Turns lowered code into a function. */
 function link(path: string, translated: Translated, inputs: InputHashes): Compiled {
   // `mappings` is the compiler's source map, and `shifts` records how lowering moved the code.
-  const { mappings, shifts, isModule, code } = translated
+  const { mappings, shifts, isModule, jsonLiteral } = translated
+  const code = jsonLiteral === undefined ? translated.code : `module.exports=${jsonLiteral}`
   const map = mappings === undefined ? null : createPositionMap(path, mappings)
   // The extra block lets an ES module declare its own `require` or `__dirname`.
   const [opening, closing] = isModule
@@ -107,7 +120,7 @@ function link(path: string, translated: Translated, inputs: InputHashes): Compil
   const run = runInThisContext([opening + code + closing, ...comments].join('\n'), {
     filename: path,
   })
-  return { ...translated, inputs, findSource, run }
+  return { textHash: '', ...translated, inputs, findSource, run }
 }
 
 /**

@@ -69,6 +69,19 @@ export function runByExtension({ _extensions }: ModuleClass, module: CommonJsMod
   handler(module, module.filename)
 }
 
+/** Lists the functions through which `require` goes, any of which a hook may have replaced. */
+export function listLoadingSteps(moduleClass: ModuleClass, module: CommonJsModule): unknown[] {
+  const { _load, _resolveFilename, _extensions } = moduleClass
+  return [
+    module.require,
+    _load,
+    _resolveFilename,
+    _extensions['.js'],
+    _extensions['.json'],
+    Reflect.get(module, '_compile'),
+  ]
+}
+
 /** Creates the `Module` of one process. */
 export function createModuleClass(loader: ModuleLoader): ModuleClass {
   function Module(this: object, id = '', parent: CommonJsModule | null = null): void {

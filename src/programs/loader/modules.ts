@@ -19,9 +19,11 @@ import { readRealFile } from '../real-files.ts'
 import { createStrictGlobal } from '../realm/strict-global.ts'
 import { createCodedError } from '../system-error.ts'
 import type { Compiled } from './compiler.ts'
+import { evaluateMimeTypes, isKnownMimeTypes } from './mime-tables.ts'
 import {
   type CommonJsModule,
   createModuleClass,
+  listLoadingSteps,
   listModuleFolders,
   runByExtension,
 } from './module-class.ts'
@@ -90,6 +92,7 @@ export class ProgramModules {
   })
   private readonly cache = this.moduleClass._cache
   private readonly defaultCompile: unknown = this.moduleClass.prototype._compile
+  private readonly defaultSteps = listLoadingSteps(this.moduleClass, this.moduleClass.prototype)
   private readonly environment: ModuleEnvironment
   /** A proxy of the global object that throws a ReferenceError for missing properties. */
   private readonly strictGlobal: object
@@ -97,6 +100,8 @@ export class ProgramModules {
   private readonly sources = new Map<string, SourceFile>()
   main: ModuleInstance | null = null
   private lastImport: ImportResult | null = null
+  /** The lists that calls of `listEvaluatedFiles` are collecting. */
+  private readonly fileLists: Compiled[][] = []
 
   constructor(environment: ModuleEnvironment) {
     this.environment = environment
@@ -165,10 +170,34 @@ export class ProgramModules {
     const source = this.getSource(filename)
     const { compiled } = source
     const isHooked = Reflect.get(module, '_compile') !== this.defaultCompile
-    if (!isHooked || compiled.isModule || filename.endsWith('.json'))
+    if (isKnownMimeTypes(compiled) && !this.hasHooks(module))
+      evaluateMimeTypes({
+        file: compiled,
+        exports: module.exports,
+        require: (specifier) => module.require(specifier),
+        listEvaluatedFiles: (work) => this.listEvaluatedFiles(work),
+        run: (require) => this.run(module, source, compiled, require),
+      })
+    else if (!isHooked || compiled.isModule || filename.endsWith('.json'))
       this.run(module, source, compiled)
     else
       Object(module)._compile(source.writtenText ?? readRealFile(source.path).toString(), filename)
+  }
+
+  private hasHooks(module: CommonJsModule): boolean {
+    const steps = listLoadingSteps(this.moduleClass, module)
+    return steps.some((step, at) => step !== this.defaultSteps[at])
+  }
+
+  private listEvaluatedFiles(work: () => void): Compiled[] {
+    const files: Compiled[] = []
+    this.fileLists.push(files)
+    try {
+      work()
+    } finally {
+      this.fileLists.pop()
+    }
+    return files
   }
 
   private runText(module: CommonJsModule, text: string, filename: string): void {
@@ -177,7 +206,13 @@ export class ProgramModules {
     this.run(module, source, source.compileText(text))
   }
 
-  private run(instance: ModuleInstance, source: SourceFile, compiled: Compiled): void {
+  private run(
+    instance: ModuleInstance,
+    source: SourceFile,
+    compiled: Compiled,
+    require = this.bindRequire(instance),
+  ): void {
+    for (const files of this.fileLists) files.push(compiled)
     const { virtualPath, folder } = source
     const { run, isModule, hasTopLevelAwait } = compiled
     const load = (specifier: unknown) => this.importModule(source, String(specifier), instance)
@@ -198,7 +233,7 @@ export class ProgramModules {
     const body = run.call(
       isModule ? undefined : exports,
       exports,
-      this.bindRequire(instance),
+      require,
       instance,
       virtualPath,
       folder,

@@ -48,6 +48,9 @@ export function changing<Target>(target: Target): Target {
   return target
 }
 
+/** Whether the running process may have modified a shared object. */
+export const isPatched = (target: object): boolean => originals.has(target)
+
 /**
  * One process's modifications to shared objects such as `Array.prototype`. They are applied while
  * it handles an event and reverted afterwards. A separate realm per process would take a
