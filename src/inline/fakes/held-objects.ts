@@ -12,6 +12,7 @@ import {
 } from '../report/hidden-values.ts'
 import { Incarnation } from '../run/incarnation.ts'
 import { readEntries } from './entries.ts'
+import { PrivateFieldReader } from './private-field-reader.ts'
 import {
   isClass,
   isMock,
@@ -63,6 +64,7 @@ export function* listHeldObjects(
     sources.add(source)
   }
   function* visit(pending: unknown[]): Generator<object> {
+    const reader = new PrivateFieldReader(() => pending)
     for (const value of pending) {
       if (!isReference(value) || visited.has(value)) continue
       visited.add(value)
@@ -75,7 +77,7 @@ export function* listHeldObjects(
         continue
       }
       yield value
-      for (const entry of [...readEntries(value), ...readPrivateFields(value)])
+      for (const entry of [...readEntries(value), ...readPrivateFields(value, reader)])
         pending.push(...entry)
       if (['instance', 'opaque'].includes(classify(value)))
         for (const [, method] of listPrototypes(value).flatMap(listOwnMethods)) pending.push(method)
@@ -136,11 +138,14 @@ export function canReadHiddenValues(): boolean {
 }
 
 /** Also reads those that TypeScript, Babel or esbuild has compiled. */
-export function readPrivateFields(value: object): (readonly [string, unknown])[] {
+export function readPrivateFields(
+  value: object,
+  reader?: PrivateFieldReader,
+): (readonly [string, unknown])[] {
   if (classify(value) !== 'opaque') return []
   const maps = listPrototypes(value).flatMap(listFieldMaps)
   return [
-    ...listPrivateFields(value),
+    ...(reader?.read(value) ?? listPrivateFields(value)),
     ...maps.map(([name, map]) => [name, map.get(value)] as const),
   ]
 }

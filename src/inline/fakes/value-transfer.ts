@@ -175,7 +175,8 @@ export class ValueTransfer {
       return this.handOut(part, use, route)
     }
     const copies = new Map<object, object>()
-    const result = copyValue(value, replace, copies)
+    const copy = () => copyValue(value, replace, copies)
+    const result = this.shared.readTogether(() => [value], copy)
     this.handOutCopies(copies, use)
     return result
   }
@@ -194,9 +195,12 @@ export class ValueTransfer {
     if (documents.length + shared.size + carried.length === 0) return () => {}
     const writes = documents.map((document) => document.prepareWrite())
     sharing.compare()
-    for (const value of shared)
-      if (isCall) this.shared.noteArgument(value, use.name)
-      else this.shared.watch(value, use.name, 'methods')
+    const watchShared = () => {
+      for (const value of shared)
+        if (isCall) this.shared.noteArgument(value, use.name)
+        else this.shared.watch(value, use.name, 'methods')
+    }
+    this.shared.readTogether(() => shared, watchShared)
     const targets = isCall ? documents.map(({ target }) => target) : []
     const deliver = sharing.prepareDelivery([...shared, ...targets, ...carried], this.shared)
     return () => {

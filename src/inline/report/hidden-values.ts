@@ -2,16 +2,56 @@
 // function has captured. V8's inspector supplies both synchronously. Nothing here runs the user's
 // code, so getters and proxies are skipped.
 
-import type { Debugger, Runtime } from 'node:inspector'
+import type { Debugger, Runtime, Session } from 'node:inspector'
 import { types } from 'node:util'
 import { post } from '../inspector.ts'
-import { ignoreLeaks } from '../run/ownership.ts'
+import { ignoreLeaks, runOutsideNodes } from '../run/ownership.ts'
 
-type Entry = readonly [name: string, value: unknown]
+export type Entry = readonly [name: string, value: unknown]
 
 export function listPrivateFields(object: object): Entry[] {
   if (!mayHavePrivateFields(object)) return []
-  return inspect(object, (id) => listEntries(getProperties(id).privateProperties))
+  return inspect(object, (id) => listEntries(id, getProperties(id).privateProperties))
+}
+
+/**
+ * Like `listPrivateFields` for many instances of one class, with a fixed number of requests. The
+ * result ends early at an instance that lacks a field, or has two of one name.
+ */
+export function listPrivateFieldsOfAll(instances: readonly object[]): Entry[][] {
+  if (!mayHavePrivateFields(instances[0]!)) return []
+  const members = inspect(instances[0]!, (id) => getProperties(id).privateProperties ?? [])
+  // The first instance may be under construction, or may come from `Object.create`.
+  if (members.length === 0 || members.length < listPrivateFields(instances.at(-1)!).length)
+    return []
+  const entries = members.map(
+    ({ name, value }) => `['${name}', ${value ? `${slot}.current.${name}` : 'undefined'}]`,
+  )
+  const results: Entry[][] = []
+  globals[Symbol.for(slotName)] = { instances, results }
+  evaluateAsConsole(
+    `while (${slot}.current = ${slot}.instances[${slot}.results.length]) ${slot}.results.push([${entries}])`,
+  )
+  delete globals[Symbol.for(slotName)]
+  return results
+}
+
+let consoleSession: Session | undefined
+
+/**
+ * In REPL mode, V8 lets code outside any block or function read `object.#name`. The code runs at
+ * once, but the reply comes through a promise, and is ignored.
+ */
+function evaluateAsConsole(expression: string): void {
+  runOutsideNodes(() => {
+    if (!consoleSession) {
+      consoleSession = new (process.getBuiltinModule('node:inspector').Session)()
+      consoleSession.connect()
+    }
+    const options = { expression, replMode: true, silent: true, objectGroup: slotName }
+    consoleSession.post('Runtime.releaseObjectGroup', { objectGroup: slotName })
+    consoleSession.post('Runtime.evaluate', options)
+  })
 }
 
 /**
@@ -33,13 +73,13 @@ export function listCapturedVariables(
           ({ name }) => names.delete(name) || (includesSiblings && depth === 0),
         ),
       )
-    return listEntries(variables)
+    return listEntries(id, variables)
   })
 }
 
 /** Lists the target and the handler of a proxy, and runs none of its traps. */
 export function listProxyParts(proxy: object): unknown[] {
-  const entries = inspect(proxy, (id) => listEntries(getProperties(id).internalProperties))
+  const entries = inspect(proxy, (id) => listEntries(id, getProperties(id).internalProperties))
   return entries.map(([, value]) => value).filter((value) => Object(value) === value)
 }
 
@@ -97,11 +137,19 @@ function getProperties(objectId: string) {
   return post<Result>('Runtime.getProperties', { objectId, ownProperties: true })
 }
 
-function listEntries(properties: readonly Runtime.InternalPropertyDescriptor[] = []): Entry[] {
-  return properties.map(({ name, value }) => {
-    if (value?.objectId === undefined) return [name, value?.unserializableValue ?? value?.value]
-    const functionDeclaration = `function () { ${slot} = this }`
-    post('Runtime.callFunctionOn', { objectId: value.objectId, functionDeclaration })
-    return [name, globals[Symbol.for(slotName)]]
-  })
+/** @param ownerId Any object that is being inspected. */
+function listEntries(
+  ownerId: string,
+  properties: readonly Runtime.InternalPropertyDescriptor[] = [],
+): Entry[] {
+  const isJson = (value?: Runtime.RemoteObject) => !value?.objectId && !value?.unserializableValue
+  const others = properties
+    .flatMap(({ value }) => (isJson(value) ? [] : [value!]))
+    .map(({ objectId, unserializableValue }) => ({ objectId, unserializableValue }))
+  if (others.length > 0) {
+    const functionDeclaration = `(...values) => { ${slot} = values }`
+    post('Runtime.callFunctionOn', { objectId: ownerId, functionDeclaration, arguments: others })
+  }
+  const fetched = globals[Symbol.for(slotName)] as unknown[]
+  return properties.map(({ name, value }) => [name, isJson(value) ? value?.value : fetched.shift()])
 }

@@ -19,6 +19,7 @@ import {
   reachesAny,
   readPrivateFields,
 } from '../held-objects.ts'
+import { PrivateFieldReader } from '../private-field-reader.ts'
 import {
   hasBehaviour,
   isAsyncMethod,
@@ -70,6 +71,7 @@ export class SharedValues {
   private readonly arrivals = new Set<Instance>()
   /** The objects of which the service has assigned a field through a proxy. */
   private readonly assigned = new WeakSet<object>()
+  private reader: PrivateFieldReader | undefined
 
   constructor(
     name: string,
@@ -87,6 +89,16 @@ export class SharedValues {
 
   private has(value: object): boolean {
     return this.instances.has(value)
+  }
+
+  /** Speeds up `work`, which may read many objects in the roots, and runs none of the user's code. */
+  readTogether<Result>(listRoots: () => Iterable<unknown>, work: () => Result): Result {
+    this.reader = new PrivateFieldReader(listRoots)
+    try {
+      return work()
+    } finally {
+      this.reader = undefined
+    }
   }
 
   /** Starts to compare a value that the service can reach. */
@@ -205,14 +217,14 @@ export class SharedValues {
 
   /** @param side Whose code has run since the last comparison. */
   compare(side: Side): void {
-    for (const part of this.parts.values()) this.comparePart(part, side)
+    if (this.parts.size > 0) this.compareParts(side, false)
     if (this.arrivals.size > 0) this.arrivals.clear()
   }
 
   /** Call it when the run ends. It may refuse the run, or restart the test. */
   finish(): void {
     this.compare('service')
-    for (const part of this.parts.values()) this.comparePart(part, 'service', true)
+    this.compareParts('service', true)
     this.warnOfClosures()
     this.warnIfHeld([...this.unsearched], false)
     const unsaved = [...this.parts.values()].filter(
@@ -239,6 +251,13 @@ export class SharedValues {
     if (part.wasSkipped) this.comparePart(part, 'service', true)
     const [oldest] = this.polled
     if (this.polled.size > polledPartsMax) this.polled.delete(oldest!)
+  }
+
+  private compareParts(side: Side, catchesUp: boolean): void {
+    const listValues = () => this.parts.keys()
+    this.readTogether(listValues, () => {
+      for (const part of this.parts.values()) this.comparePart(part, side, catchesUp)
+    })
   }
 
   /** @param catchesUp Whether to read the private fields that earlier comparisons have skipped. */
@@ -383,7 +402,7 @@ export class SharedValues {
     // The inspector is slow, so it reads only what may have changed.
     const useCount = this.classes.countUses(value)
     const isRead = useCount !== part.useCount || this.polled.has(part)
-    if (isRead) part.privateFields = readPrivateFields(value)
+    if (isRead) part.privateFields = readPrivateFields(value, this.reader)
     part.wasSkipped = part.hasUncountedUses && !isRead
     part.useCount = useCount
     part.hasRunCommand =
