@@ -33,7 +33,7 @@ const depositTwice =
 
 async function report(body: (sim: Sim) => unknown) {
   const message = await summarizeTest(body, { network })
-  return { message, lastRow: message.match(/^\W*\d+ ms .*/gm)!.at(-1) }
+  return { message, lastRow: message.match(/^\W*\d+\. +\d+ ms .*/gm)!.at(-1) }
 }
 
 describe('the report of a failed sim.always', () => {

@@ -67,7 +67,7 @@ function listNewSources(steps: readonly SummaryStep[]): string[] {
   return steps.map((step) => {
     const key = step.method?.name ?? step.sourceKey
     const source = formatSource(step)
-    const isRepeated = latest.get(key) === source && step.departure === undefined
+    const isRepeated = latest.get(key) === source && getMark(step) === ' '
     if (source !== '') latest.set(key, source)
     return isRepeated ? '' : source
   })
