@@ -159,9 +159,9 @@ function abbreviateScript({ scriptLines, necessary, brief: { parts } }: Explanat
   // In a shortened run, `necessary` lists the faults before the entries that only set the timing.
   const ascending = [...parts, ...necessary.toReversed()]
   const rank = ({ name }: ScriptLine) => -ascending.lastIndexOf(name!)
-  // The end of a fault's line says when it happens.
+  // The end of a fault's line says when it happens, and an operation may hold a list of steps.
   const format = (line: ScriptLine) =>
-    line.kind === 'fault'
+    line.kind === 'fault' || line.kind === 'operation'
       ? wrapAfter('', markLine(line, necessary), 4)
       : truncateLine(markLine(line, necessary))
   return [...groupBy(scriptLines, ({ kind }) => kind)].flatMap(([kind, lines]) => {

@@ -42,7 +42,7 @@ function findFailureTime({ overview, brief }: Explanation): Micros {
   return Math.max(...[...operations, ...overview.steps].map(({ at }) => at))
 }
 
-/** A step prints a program's output as `> text`, or as `n1, n2 > text`. */
+/** A step prints a program's output as `> text`, as `n1, n2 > text`, or as `n1, on … > text`. */
 function omitLinesOfSteps(
   lines: readonly OutputLine[],
   steps: readonly SummaryStep[],
@@ -50,7 +50,7 @@ function omitLinesOfSteps(
   const printed = new Set<OutputLine | undefined>()
   for (const { clauses = [], at, node: ownNode } of steps)
     for (const clause of clauses) {
-      const match = /^(?:(.*?):? )??> (?:stderr: )?(.*)/.exec(clause)
+      const match = /^(?:(.*?)(?:, on .*?)? )??> (?:stderr: )?(.*)/.exec(clause)
       if (match === null) continue
       const [, nodes, text] = match
       for (const node of nodes?.split(/, | and /) ?? [ownNode])
@@ -61,7 +61,9 @@ function omitLinesOfSteps(
           ),
         )
     }
-  return lines.filter((line) => !printed.has(line))
+  // A step has only the first line of an error, without which its stack trace would be unclear.
+  const isContinuation = (line?: OutputLine) => !printed.has(line) && line?.text.startsWith('  ')
+  return lines.filter((line, index) => !printed.has(line) || isContinuation(lines[index + 1]))
 }
 
 /** A service that retries may log the same stack trace hundreds of times. */

@@ -64,3 +64,11 @@ it('a list that is data of an operation is copied and printed with it', async ()
   expect(rows.join().match(/takes the operation/g)).toHaveLength(1)
   expect(rows[1]).toContain('put({items: [{f: "push"}, {f: "pause"}]})')
 })
+
+it('the counterexample has all steps of a nested list', async () => {
+  const list = Array.from({ length: 20 }, (_, index) => ({ f: `step${index}` }))
+  const { message } = await catchFailure(
+    runOnce((sim) => expect(sim.operations).toHaveLength(0), { operations: () => [list] }),
+  )
+  expect(message.split('Counterexample')[1]!.match(/step\d+/g)).toHaveLength(20)
+})
