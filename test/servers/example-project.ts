@@ -80,11 +80,12 @@ export class ExampleProject {
 }
 
 /**
- * In `shown`, an ellipsis matches any text. The column of times is not compared, because the
- * `fetch` of each Node version opens its connections at other moments.
+ * In `shown`, an ellipsis matches any text. The numbers and times of steps are not compared, because
+ * the `fetch` of each Node version opens its connections at other moments.
  */
 function expectExcerpt(actual: string, shown: string, label: string): void {
-  const removeTimes = (text: string) => text.replace(/^([! ]) +[\d.]+ m?s {2}/gm, '$1 ')
+  const removeTimes = (text: string) =>
+    text.replace(/^([! ]) +\d+\. +[\d.]+ m?s {2}/gm, '$1 ').replace(/^ {9,}/gm, '    ')
   for (const part of removeTimes(shown).split(/…\n?/))
     expect.soft(removeTimes(actual), label).toContain(part)
 }

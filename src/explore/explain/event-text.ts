@@ -16,6 +16,8 @@ import type { AnnotatedEvent } from './causal-trace.ts'
 export const lineLengthMax = 120
 /** A longer word is broken at the end of a line. */
 const wordLengthMax = 50
+/** The spaces before a result and before a field, at which a line is best broken. */
+const valueBreaks = [/(?<=\}) (?=→)/g, /(?<=[,;]) (?=\{|\S+(?::| [-+={]))/g]
 
 /** Formats an event without its time: `n2 gets requestVote {term: 3} from n1 (election.ts:67)`. */
 export function formatAnnotatedEvent(
@@ -150,13 +152,12 @@ export function formatRoundedTime(time: Micros): string {
 /** Breaks a line into lines of at most `width` characters: between fields, or else at spaces. */
 export function wrapLine(text: string, width: number): string[] {
   const lines: string[] = []
-  const separators = /[{→]/.test(text) ? ['; ', '} → ', ', '] : []
   let rest = text
   while (rest.length > width) {
     // A time stays with its unit.
     const start = rest.slice(0, width + 5).replace(/(?<=\d) (?=(?:µs|ms|s)\b)/g, '_')
     const ends = [
-      ...separators.map((mark) => start.lastIndexOf(mark, width - 1) + 1),
+      ...valueBreaks.map((pattern) => findLastBreak(rest, pattern, width)),
       start.lastIndexOf(' ', width),
     ]
     const end = ends.find((index) => index > Math.max(0, width - wordLengthMax)) ?? width
@@ -164,6 +165,11 @@ export function wrapLine(text: string, width: number): string[] {
     rest = rest.slice(end).trimStart()
   }
   return [...lines, rest]
+}
+
+function findLastBreak(text: string, pattern: RegExp, width: number): number {
+  const matches = [...text.slice(0, width + wordLengthMax).matchAll(pattern)]
+  return matches.findLast(({ index }) => index <= width)?.index ?? -1
 }
 
 /** Wraps `text` after `prefix`, and indents its further lines by `hangingIndent` more. */
