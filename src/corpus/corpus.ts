@@ -11,7 +11,6 @@ import { UsageError } from '../simulator/kernel/errors.ts'
 import { hashText } from '../simulator/kernel/text-hash.ts'
 import { removeUrlPasswords } from '../simulator/kernel/url-passwords.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
-import { conformanceErrorName } from '../simulator/trace/violation-text.ts'
 import { writeFileAtomically } from './atomic-write.ts'
 import { formatFailureJson } from './failure-json.ts'
 import { isFile, isFolder } from './project.ts'
@@ -71,22 +70,12 @@ export function readFailure(path: string): FailureRecord {
 }
 
 /** Returns a failure's path in the corpus, derived from its scenario, property and trace hash. */
-export function corpusPath(folder: string, failure: FailureRecord): string {
-  const { scenario, property, hash } = failure
-  const slug = (findStoreProperty(failure) ?? property)
+export function corpusPath(folder: string, { scenario, property, hash }: FailureRecord): string {
+  const slug = property
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, '-')
     .replace(/^-|-$/g, '')
   return joinWithSlashes(corpusSubfolder(folder, scenario), `${slug}-${hash.slice(0, 8)}.json`)
-}
-
-/**
- * A suite for real code throws its violations, so their records have the property `no-crash`. The
- * files of other suites than the key-value one, which alone has episodes, were released by that name.
- */
-function findStoreProperty({ plan, message = '' }: FailureRecord): string | undefined {
-  if (plan.parameters?.episodes === undefined) return undefined
-  return new RegExp(`${conformanceErrorName}: '(.+)' is violated`).exec(message)?.[1]
 }
 
 /**

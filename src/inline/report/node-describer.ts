@@ -121,11 +121,11 @@ export class NodeDescriber implements EventDescriber {
     })
   }
 
-  noteTimerEnd(key: string, how: 'fired' | 'cancelled'): void {
+  noteTimerEnd(key: string, how: 'fired' | 'cancelled', callback?: object): void {
     const end = this.timerEndings.get(key)
     if (how === 'cancelled') end?.(how)
     else if (end !== undefined) {
-      const firing = beginFiring()
+      const firing = beginFiring(callback)
       this.drafts.at(-1)!.firing = firing
       end(firing)
     }

@@ -1,5 +1,6 @@
 // Chooses the lines of the nodes' output that are printed above the report of a failure.
 
+import { stripVTControlCharacters } from 'node:util'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import type { SummaryStep } from '../../explore/explain/summary/row.ts'
 import { increment } from '../../simulator/data/collections.ts'
@@ -42,25 +43,16 @@ function findFailureTime({ overview, brief }: Explanation): Micros {
   return Math.max(...[...operations, ...overview.steps].map(({ at }) => at))
 }
 
-/** A step prints a program's output as `> text`, as `n1, n2 > text`, or as `n1, on … > text`. */
 function omitLinesOfSteps(
   lines: readonly OutputLine[],
   steps: readonly SummaryStep[],
 ): OutputLine[] {
   const printed = new Set<OutputLine | undefined>()
-  for (const { clauses = [], at, node: ownNode } of steps)
-    for (const clause of clauses) {
-      const match = /^(?:(.*?)(?:, on .*?)? )??> (?:stderr: )?(.*)/.exec(clause)
-      if (match === null) continue
-      const [, nodes, text] = match
-      for (const node of nodes?.split(/, | and /) ?? [ownNode])
-        printed.add(
-          lines.find(
-            (line) =>
-              line.at >= at && line.node === node && line.text === text && !printed.has(line),
-          ),
-        )
-    }
+  for (const { at, node, detail } of steps.flatMap(({ notes = [] }) => notes)) {
+    const text = /^std(?:out|err): (.*)/s.exec(stripVTControlCharacters(String(detail)))?.[1]
+    const isSame = (line: OutputLine) => line.at === at && line.node === node && line.text === text
+    printed.add(lines.find((line) => isSame(line) && !printed.has(line)))
+  }
   // A step has only the first line of an error, without which its stack trace would be unclear.
   const isContinuation = (line?: OutputLine) => !printed.has(line) && line?.text.startsWith('  ')
   return lines.filter((line, index) => !printed.has(line) || isContinuation(lines[index + 1]))

@@ -7,6 +7,7 @@ import {
   hasLostRace,
   noteDerivedPromise,
   noteSettlement,
+  trackRace,
 } from '../../programs/describe/unused-timeouts.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
@@ -57,6 +58,7 @@ interface TrackedAwait extends Pick<PendingAwait, 'since' | 'isExternal'> {
 const pollingAwaitsMax = 200
 
 const awaitsByRun = new WeakMap<RunState, Map<object, TrackedAwait>>()
+let isAllWrapped = false
 
 /** Records awaits for {@link listPendingAwaits}, until the returned function is called. */
 export function trackAwaits(): () => void {
@@ -86,7 +88,22 @@ export function trackAwaits(): () => void {
       if (getOwner(promise) !== undefined && !isInLongLoop()) noteSettlement(promise)
     },
   })
-  return () => stop()
+  const restoreAll = isAllWrapped ? undefined : wrapAll()
+  return () => {
+    restoreAll?.()
+    stop()
+  }
+}
+
+/** Unlike `race` and `any`, `Promise.all` is wrapped only until the returned function is called. */
+function wrapAll(): () => void {
+  const { all } = Promise
+  const wrapper = new Proxy(all, { apply: (...call) => trackRace(() => Reflect.apply(...call)) })
+  isAllWrapped = Reflect.set(Promise, 'all', wrapper)
+  return () => {
+    Reflect.set(Promise, 'all', all)
+    isAllWrapped = false
+  }
 }
 
 function listTrackedAwaits(run: RunState): TrackedAwait[] {

@@ -4,7 +4,7 @@
 
 import v8 from 'node:v8'
 import { trackRace } from '../../programs/describe/unused-timeouts.ts'
-import { wrap, wrapFunctions } from '../globals/wrappers.ts'
+import { wrapFunctions } from '../globals/wrappers.ts'
 import type { Incarnation } from './incarnation.ts'
 import { getCurrentOwner, getOwner } from './ownership.ts'
 
@@ -51,5 +51,4 @@ export function wrapRaces(realm = globalThis): void {
     }
   }
   wrapFunctions(realm.Promise, 'Promise.', { race, any: race })
-  wrap(realm.Promise, 'all', { apply: (...call) => trackRace(() => Reflect.apply(...call)) })
 }

@@ -247,7 +247,7 @@ export class Incarnation implements Owner {
     this.timers.delete(key)
     wakeUp?.()
     if (timer === undefined) return
-    this.describer?.noteTimerEnd(key, 'fired')
+    this.describer?.noteTimerEnd(key, 'fired', timer.userCallback)
     this.describer?.noteTimer(
       name === 'socket'
         ? `${this.name} handles a socket event`

@@ -4,11 +4,11 @@
 // A call of `simulated` may choose its own title, which is known only once it has run. A folder is
 // therefore reported only if no test that was skipped or cut short can own it.
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { readCorpus, type SavedFailure } from '../../corpus/corpus.ts'
 import { defaultCorpusName, parseTestFileName } from '../../corpus/inline-failure.ts'
-import { formatPath, getNameWithin, isFile, projectFolder } from '../../corpus/project.ts'
+import { formatPath, getNameWithin, projectFolder } from '../../corpus/project.ts'
 import { quoteShellArgument } from '../../corpus/shell-command.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { editDistance } from '../../simulator/kernel/nearest.ts'
@@ -80,24 +80,10 @@ function searchCorpora(file: FinishedFile): Diagnostic[] {
         const owner = classify(corpus, fileName, title)
         if (owner === 'other') continue
         const { saved } = readCorpus(formatPath(folder))
-        if (owner === 'gone' && !ownTitles.has(title) && hasMovedToNeighbour(file, saved)) continue
         if (saved.length > 0 && (owner === 'gone' || !mayHaveOwner(file, title, saved)))
           notes.push(describeOrphans(file, folder, saved, owner === 'gone'))
       }
   return notes
-}
-
-/** A renamed test file reports its own failures, with the command that moves them. */
-function hasMovedToNeighbour({ path }: FinishedFile, saved: readonly SavedFailure[]): boolean {
-  const hasTest = (testFile: string) =>
-    saved.some(({ failure: { testTitle } }) =>
-      testTitle?.split(' > ').every((name) => hasStringLiteral(testFile, name)),
-    )
-  const neighbours = readdirSync(dirname(path))
-    .filter((name) => /\.(?:test|spec)\.\w+$/.test(name))
-    .map((name) => join(dirname(path), name))
-    .filter((other) => isFile(other) && readFileSync(other, 'utf8').includes('simulated('))
-  return !hasTest(path) && neighbours.some(hasTest)
 }
 
 /** For a folder that none of the file's calls has used. */

@@ -118,7 +118,7 @@ export class ProgramDescriber implements EventDescriber {
       },
       noteCancelled: () => end?.('cancelled'),
       noteFired: (earliness) => {
-        const firing = beginFiring()
+        const firing = beginFiring(callback)
         end?.(firing)
         const early = earliness > 0 ? `, ${formatTime(earliness)} early` : ''
         this.notes.addCause({

@@ -28,6 +28,10 @@ interface SignalWatch {
 /** A longer chain of `then` is a queue of work. */
 const chainLengthMax = 8
 
+/** The start of a call that settles a promise, aborts a signal, or creates the error for that. */
+const settlingCall =
+  /\b(?:r|res|resolve|rej|reject|abort|removeEventListener|function|\w*Error|DOMException)\(/g
+
 /** The promises that `then` and `await` have derived from each promise. */
 const derivedPromises = new WeakMap<object, object[]>()
 /** By the promise that the race has derived from its entrant. */
@@ -42,21 +46,44 @@ let currentFiring: TimerFiring | null = null
 export class TimerFiring {
   readonly settled: object[] = []
   readonly aborted: AbortSignal[] = []
+  private readonly callback: object | undefined
+
+  /** @param callback `undefined` for a sleep. */
+  constructor(callback: object | undefined) {
+    this.callback = callback
+  }
 
   get isUnusedTimeout(): boolean {
-    const { settled, aborted } = this
+    const { settled, aborted, callback } = this
     return (
       settled.length + aborted.length > 0 &&
-      // The loser against a timer is slow work, whose end may matter.
-      settled.every((promise) => hasLostRace(promise, ({ isByTimer }) => !isByTimer)) &&
+      (callback === undefined || onlySettles(callback)) &&
+      settled.every(isUnusedDeadline) &&
       aborted.every((signal) => !signalWatches.get(signal)!.isObserved)
     )
   }
 }
 
-export function beginFiring(): TimerFiring {
+/** No run shows a change of a local variable, so a callback with any other code keeps its row. */
+function onlySettles(callback: object): boolean {
+  const name: unknown = Object.getOwnPropertyDescriptor(callback, 'name')?.value
+  if (name === 'resolve' || name === 'reject') return true
+  const source = Function.prototype.toString.call(callback)
+  // The functions that settle a native promise have no name, unlike a bound function.
+  if (source.includes('[native code]')) return name === ''
+  const code = source.replace(/(["'`]).*?\1/g, '').replace(settlingCall, '')
+  return !/=(?!>)|\+\+|--|\bdelete\b|[\w$.)\]]\(/.test(code)
+}
+
+/** Whether only races have got a promise, and no timer has won them, as it would against slow work. */
+function isUnusedDeadline(promise: object): boolean {
+  const entries = raceEntries.has(promise) ? [promise] : derivedPromises.get(promise)
+  return entries?.every((entry) => findEarlierEnd(entry)?.isByTimer === false) ?? false
+}
+
+export function beginFiring(callback: object | undefined): TimerFiring {
   endFiring()
-  currentFiring = new TimerFiring()
+  currentFiring = new TimerFiring(callback)
   return currentFiring
 }
 
@@ -90,19 +117,17 @@ export function noteSettlement(promise: object): void {
 }
 
 /** Whether the result of a promise leads only to races that ended without it. */
-export function hasLostRace(
-  promise: object,
-  acceptsEnd: (end: Settlement) => boolean = () => true,
-  depth = 0,
-): boolean {
-  const entry = raceEntries.get(promise)
-  if (entry !== undefined) {
-    const end = entry.race.result && settlements.get(entry.race.result)
-    const entrantOrder = settlements.get(entry.entrant)?.order ?? Infinity
-    return end !== undefined && end.order < entrantOrder && acceptsEnd(end)
-  }
+export function hasLostRace(promise: object, depth = 0): boolean {
+  if (findEarlierEnd(promise) !== undefined) return true
   const derived = depth < chainLengthMax ? derivedPromises.get(promise) : undefined
-  return derived?.every((each) => hasLostRace(each, acceptsEnd, depth + 1)) ?? false
+  return derived?.every((each) => hasLostRace(each, depth + 1)) ?? false
+}
+
+/** For a promise that a race has derived: the end of that race, if it preceded that of the entrant. */
+function findEarlierEnd(promise: object): Settlement | undefined {
+  const entry = raceEntries.get(promise)
+  const end = entry?.race.result && settlements.get(entry.race.result)
+  return end && end.order < (settlements.get(entry.entrant)?.order ?? Infinity) ? end : undefined
 }
 
 /**

@@ -167,7 +167,8 @@ for (const key of Reflect.ownKeys(Promise))
     Object.defineProperty(EmulatedPromise, key, Object.getOwnPropertyDescriptor(Promise, key)!)
 for (const name of ['race', 'any'] as const) {
   const value = new Proxy(Promise[name], {
-    apply: (...call) => trackRace(() => Reflect.apply(...call)),
+    apply: (...call) =>
+      jobs.tracker === null ? Reflect.apply(...call) : trackRace(() => Reflect.apply(...call)),
   })
   Object.defineProperty(EmulatedPromise, name, { value })
 }

@@ -7,7 +7,8 @@ it('logs end at the failure, omit the lines of its steps, and are short for a su
 }, () => {
   const server = writeTempFile(`console.log('up and running')
     require('http').createServer((_, response) => {
-      console.error('a > b')
+      console.error(new Date().toISOString(), 'a > b')
+      console.log(JSON.stringify({ level: 30 }))
       console.log(new Error('no stock'))
       response.end()
     }).listen(80)`)
@@ -22,7 +23,7 @@ it('logs end at the failure, omit the lines of its steps, and are short for a su
   expect(fullHistory.output).toContain('afterwards')
 
   expect(program.message).toMatch(/up and running.*a > b/s)
-  expect(program.output).not.toMatch(/web\] up|a > b/)
+  expect(program.output).not.toMatch(/web\] up|a > b|level/)
   expect(program.output).toMatch(/Error: no stock\n.* at /)
   expect(program.output).toContain('test] up and running')
 

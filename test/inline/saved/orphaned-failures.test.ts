@@ -84,7 +84,6 @@ describe('the saved failure of an inline test', { tags: 'slow' }, () => {
       write(`${name}/${name}`, from.replaceAll('$', name))
     write('deleted/gone', plain)
     write('deleted/neighbour', other)
-    write('file-renamed/neighbour', other)
     found = project.runTests({ BUG: '1' }).files
     rmSync(join(project.folder, 'deleted/gone.test.mjs'))
     for (const [name, { from = plain, to = from }] of Object.entries(edits)) {
@@ -105,10 +104,6 @@ describe('the saved failure of an inline test', { tags: 'slow' }, () => {
     const notes = expect.stringContaining('Note: no test replays')
     expect(edited[getPath(name)]).toEqual({ errors: '', notes })
     expect(edited[getPath(name)]!.notes.split(path!)).toHaveLength(2)
-  })
-
-  it('is not named again by a neighbour of its renamed test file', () => {
-    expect(edited['file-renamed/neighbour']).toEqual({ errors: '', notes: '' })
   })
 
   it('is named by a neighbour once its test file is deleted', () => {

@@ -11,10 +11,23 @@ export const unused = {
     return call(controller.signal)
   },
   race: (call) => Promise.race([call(), expire()]),
-  'race with a chain': (call) => Promise.race([call(), sleep(77).then(String)]),
+  'race with a sleep': (call) => Promise.race([call(), sleep(77)]),
 }
 
+const peer = { isDown: false }
+
 export const used = {
+  'loser that also changes memory'(call) {
+    const timeout = new Promise((_, reject) =>
+      setTimeout(() => {
+        peer.isDown = true
+        reject(new Error('late'))
+      }, 77),
+    )
+    return Promise.race([call(), timeout])
+  },
+  'loser with a callback': (call) => Promise.race([call(), sleep(77).then(String)]),
+  'slow work that resumes': (call) => Promise.race([call(), (async () => await sleep(77))()]),
   'race that the timeout wins': () => Promise.race([new Promise(() => {}), sleep(77)]),
   'work that loses against a timer': () => Promise.race([sleep(5), sleep(77)]),
   async 'deadline of a later race'(call) {

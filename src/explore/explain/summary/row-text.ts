@@ -1,6 +1,7 @@
 // Formats the selected rows together, because they refer to each other and share names for values.
 
 import { equal } from '../../../simulator/data/equal.ts'
+import type { TraceEvent } from '../../../simulator/trace/journal.ts'
 import { type Analysis, hasRealCode } from '../analysis.ts'
 import type { DescribedCall } from '../described-calls.ts'
 import { joinClauses } from '../event-text.ts'
@@ -52,8 +53,14 @@ export function formatRows(
     ...(!refersByTime && { callNumbers: numberCalls(rows) }),
   }
   const texts = rows.map((row) => {
-    const text = row.format(context)
-    return { ...text, repetition: formatRepetitions(row), clauses: [text.head, ...text.details] }
+    const printedNotes = new Set<TraceEvent>()
+    const text = row.format({ ...context, printedNotes })
+    return {
+      ...text,
+      notes: [...printedNotes],
+      repetition: formatRepetitions(row),
+      clauses: [text.head, ...text.details],
+    }
   })
   // A name could hide the decisive field of the step that fails, is marked, or informs a restarted node.
   const isDecisive = (row: Row) =>
@@ -69,7 +76,7 @@ export function formatRows(
   const departures = formatDepartures(rows, context)
   const steps = rows.map((row, index): SummaryStep => {
     const { kind, event, at, node, source, isFault } = row
-    const { clauses, label, repetition, arrows = row.arrows } = texts[index]!
+    const { clauses, label, repetition, notes, arrows = row.arrows } = texts[index]!
     const departure = departures[index]
     const text = shorten(joinClauses(clauses, kind)) + (repetition ? ` ${repetition}` : '')
     return {
@@ -86,6 +93,7 @@ export function formatRows(
       source,
       ...(source !== null && hasShortSource(row) && { printedSource: source }),
       sourceKey: getSourceKey(row),
+      ...(isRealCode && notes.length > 0 && { notes }),
       isFault,
       ...(isIncidental(row, analysis) && { isIncidental: true }),
       ...(departure !== undefined && { departure: departureText ?? departure }),

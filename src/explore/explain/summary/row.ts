@@ -62,6 +62,8 @@ export interface SummaryStep {
   readonly sourceKey?: string
   /** The end of `text` that counts similar steps, such as `(3 times, until 2 s)`. @internal */
   readonly repetition?: string
+  /** The notes that `text` has in full, such as `stdout: ready`. @internal */
+  readonly notes?: readonly TraceEvent[]
   /** Whether it is a fault, or something that a fault hit. */
   readonly isFault: boolean
   /** Set if it is mere context, such as a timer without an effect. @internal */

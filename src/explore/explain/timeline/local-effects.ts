@@ -39,8 +39,13 @@ export function listLocalEffects(step: Step, context: TextContext, listsCalls = 
       : formatChild(kind, annotateReadings(detail, step, context), length, context),
   )
   if (shown.length < children.length) reports.push('> …')
+  const printed = abridge(reports, context)
+  for (const [index, child] of shown.entries()) {
+    const isWhole = child.kind === 'note' && String(child.detail).length <= noteLength
+    if (isWhole && printed.includes(reports[index]!)) context.printedNotes?.add(child)
+  }
   // A program's output has no quotes, so each line of it stands alone.
-  const reportGroups = groupAdjacent(abridge(reports, context), isConsoleOutput)
+  const reportGroups = groupAdjacent(printed, isConsoleOutput)
   return [
     formatChanges({ ...step, changes }, context),
     abridge(actions, context).join(', '),

@@ -27,6 +27,8 @@ export interface TextContext extends Analysis, Detail {
   readonly callNumbers?: ReadonlyMap<DescribedCall, number>
   /** The end of an operation that the head of the line reports already. */
   readonly impliedResult?: TraceEvent
+  /** Receives the notes, such as the lines of a program's output, that are printed whole. */
+  readonly printedNotes?: Set<TraceEvent>
   /** Whether a text of real code contains a value that the failure names. */
   isImportant(text: string): boolean
   /** Whether the property reads a field. */

@@ -26,7 +26,6 @@ it('a failure is shrunk, told in sentences, saved, replayed and passed by the fi
   const options = { title: 'store', corpus, tolerates: { powerLoss: false } }
   const forgetful = createQuorumStore({ isDurable: false })
   const { message } = await catchFailure(check(forgetful, { ...options, ...only('restarts') }))
-  expect(message).toMatch(/\/linearizability-\w{8}\.json/)
   expect(message.split('\n\n')[0]).toMatchInlineSnapshot(`
     "'linearizability' is violated.
     No single copy of "k1" could give these results:
