@@ -9,6 +9,9 @@ import { packageRunner, quoteShellArgument } from './shell-command.ts'
 /** Holds a token, or the path of a saved failure. The test that it belongs to runs only that failure. */
 export const replayVariable = 'LIGHTCONE_REPLAY'
 
+/** Holds the number of the step, in the report of a failing test, at which a debugger stops. */
+export const stepVariable = 'LIGHTCONE_STEP'
+
 /** The folder of saved failures beside a test file. */
 export const defaultCorpusName = '__failures__'
 
@@ -27,17 +30,25 @@ export function listOwnerNames({ path, failure }: NamedFailure): string[] {
 }
 
 /**
- * Returns the failure that the environment names, if any.
- * @throws UsageError if it cannot be read, or is that of a scenario.
+ * Returns the failure of an inline test that the environment names, if any.
+ * @throws UsageError if it cannot be read, or is that of a scenario and no step is requested.
  */
 export function readRequestedFailure(): NamedFailure | null {
   const target = process.env[replayVariable]
   if (!target) return null
   const named = readNamedFailure(target)
   if (listOwnerNames(named).length > 0) return named
+  if (process.env[stepVariable]) return null
   throw new UsageError(
     `${replayVariable} is for inline tests, but the ${formatFailureName(named)} is of the scenario '${named.failure.scenario}'. Pass it to lightcone replay, or to toUphold as the option ${named.path === undefined ? 'token' : 'replay'}.`,
   )
+}
+
+/** Returns the failure of a scenario that the environment names together with a step, if any. */
+export function readDebuggedFailure(): NamedFailure | null {
+  const target = process.env[stepVariable] && process.env[replayVariable]
+  const named = target ? readNamedFailure(target) : null
+  return named && listOwnerNames(named).length === 0 ? named : null
 }
 
 /**
@@ -50,15 +61,36 @@ export function formatTestCommand(failure: FailureRecord, path: string): string 
   if (owner === undefined) return null
   const file = parseTestFileName(owner)!
   // A file that was moved still has the former name of its test.
-  const filter =
-    typeof test === 'string' && owner === scenario
-      ? ['-t', test.replace(/^-|[\\^$.*+?()[\]{}|]/g, '\\$&')]
-      : []
-  const runner = testRunner === 'jest' ? ['jest'] : ['vitest', 'run']
-  const command = [packageRunner, ...runner, file, ...filter].map((word) =>
-    quoteShellArgument(word),
-  )
-  return process.platform === 'win32'
-    ? `$env:${replayVariable}='${path}'; ${command.join(' ')}; $env:${replayVariable}=''`
-    : `${replayVariable}=${quoteShellArgument(path)} ${command.join(' ')}`
+  const name = typeof test === 'string' && owner === scenario ? test : undefined
+  const words = listRunnerArguments(testRunner === 'jest' ? 'jest' : 'vitest', file, name)
+  return formatWithVariables({ [replayVariable]: path }, [packageRunner, ...words])
+}
+
+/** Lists a test runner, and the arguments that select a file and perhaps one of its tests. */
+export function listRunnerArguments(
+  runner: 'vitest' | 'jest',
+  file: string,
+  test: string | undefined,
+): string[] {
+  const filter = test === undefined ? [] : ['-t', test.replace(/^-|[\\^$.*+?()[\]{}|]/g, '\\$&')]
+  return [runner, ...(runner === 'vitest' ? ['run'] : []), file, ...filter]
+}
+
+/** Formats a command with environment variables that apply to it alone. */
+export function formatWithVariables(
+  variables: Readonly<Record<string, string>>,
+  words: readonly string[],
+): string {
+  const entries = Object.entries(variables)
+  const command = words.map((word) => quoteShellArgument(word)).join(' ')
+  if (process.platform !== 'win32')
+    return [
+      ...entries.map(([name, value]) => `${name}=${quoteShellArgument(value)}`),
+      command,
+    ].join(' ')
+  return [
+    ...entries.map(([name, value]) => `$env:${name}='${value}'`),
+    command,
+    ...entries.map(([name]) => `$env:${name}=''`),
+  ].join('; ')
 }

@@ -20,10 +20,24 @@ export function createReplayArgument(
   project = projectFolder(),
   createRecord = (): FailureRecord => parseToken(token),
 ): string {
-  // Without the optional fields, the choice and the name are the same on every machine.
-  const { host: _host, shrunkFrom: _original, ...portable } = parseToken(token)
-  const key = encodeToken(portable)
-  if (key.length <= tokenLengthMax) return token
+  return toPortableToken(token).length <= tokenLengthMax
+    ? token
+    : writeReplayFile(token, project, createRecord)
+}
+
+/** Without the optional fields, the choice of a file and its name are the same on every machine. */
+function toPortableToken(token: string): string {
+  const { host: _host, shrunkFrom: _original, isShrunk: _mark, ...portable } = parseToken(token)
+  return encodeToken(portable)
+}
+
+/** Writes a failure beside the reports. Returns the path or, if it cannot be written, the token. */
+export function writeReplayFile(
+  token: string,
+  project: string,
+  createRecord: () => FailureRecord,
+): string {
+  const key = toPortableToken(token)
   const name = `failure-${createHash('sha256').update(key).digest('hex').slice(0, 12)}.json`
   try {
     // A project without node_modules, as under Yarn Plug'n'Play, does not get one.

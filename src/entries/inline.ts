@@ -9,6 +9,7 @@
 import { installGlobals } from '../inline/globals/install.ts'
 import { watchForSkippedReplay } from '../inline/saved/test-file-end.ts'
 import { observeTestRunners } from '../inline/scheduling/test-runners.ts'
+import { liftTimeoutForDebugger } from '../testing/step-debugging.ts'
 
 export type { SimulatedResult } from '../inline/inline-campaign.ts'
 export type { NodeHandle, Sim, SimNode } from '../inline/sim-interface.ts'
@@ -21,3 +22,4 @@ export type { KeyValueAdapter } from '../inline/suites/key-value/adapter.ts'
 installGlobals()
 observeTestRunners()
 watchForSkippedReplay()
+liftTimeoutForDebugger()

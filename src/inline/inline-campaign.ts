@@ -19,6 +19,7 @@ import {
   formatCallCoverage,
 } from '../explore/systematic/call-coverage.ts'
 import { formatSeedCount } from '../explore/unmet-expectations.ts'
+import { runForDebugger } from '../runner/debugger/muting.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import { type Plan, planOf } from '../simulator/simulation/scenario/plan.ts'
@@ -161,6 +162,7 @@ export class InlineCampaign {
       this.failures.throwDeferred(error)
     }
     this.failures.throwDeferred()
+    if (isSingleRun) runForDebugger(scenario, this.firstRun!.plan)
     printOutput(this.firstOutput)
     this.diagnostics.addUnusedSelectors(campaign.batch, !isSingleRun && !this.limits.isSharded)
     this.diagnostics.report(campaign.batch, isSingleRun, this.outerProperty)
@@ -385,8 +387,10 @@ export class InlineCampaign {
       isNamed: selected !== null,
       executeTest: (plan, record = false) => this.execute({ plan, record }),
     })
-    for (const { run, origin } of replays) {
-      this.failures.requirePass(run, origin, isSaved)
+    for (const { run, origin, isShrunk } of replays) {
+      // A report may have advised a budget for a smaller counterexample.
+      const keepsPlan = isShrunk && (selected !== null || this.options.budget === undefined)
+      this.failures.requirePass(run, origin, { isSaved, keepsPlan })
       if (selected) this.givenPlan = run.plan
       yield
     }

@@ -1,4 +1,5 @@
 import { types } from 'node:util'
+import { isMuted } from '../runner/debugger/muting.ts'
 import { getErrorMessage, UsageError } from '../simulator/kernel/errors.ts'
 import { seconds } from '../simulator/kernel/time.ts'
 import * as is from '../simulator/options/checks.ts'
@@ -7,6 +8,7 @@ import { isScenario, type Parameters } from '../simulator/simulation/scenario/sc
 import { findCallerFile } from '../testing/caller-file.ts'
 import { watchForStalls } from '../testing/stall-notice.ts'
 import { AssertionCoverage } from './checks/assertion-coverage.ts'
+import { muteIfReplaying } from './debugged-test.ts'
 import { type FakeDiscoveries, restartOnDiscovery } from './fakes/fake-discoveries.ts'
 import { enterOuterProperty } from './generated/outer-property.ts'
 import { wrapStackFormatter } from './globals/stack-formatter.ts'
@@ -95,8 +97,12 @@ export function simulateVariants(
       faults: typeof faults === 'function' ? faults(parameters) : faults,
       ...vary?.(parameters),
     })
-    // The body of a conformance suite is not the user's.
-    const coverage = new AssertionCoverage(vary ? () => {} : body, Boolean(options.holds?.length))
+    const restoreBreakpoints = muteIfReplaying(options)
+    // The body of a conformance suite is not the user's, and muted runs would seem to reach nothing.
+    const coverage = new AssertionCoverage(
+      vary || isMuted ? () => {} : body,
+      Boolean(options.holds?.length),
+    )
     try {
       const inline = new InlineScenario({ ...options, body, getParts, discoveries, hooks })
       const campaign = new InlineCampaign(inline, files, options, coverage, outerProperty)
@@ -105,6 +111,7 @@ export function simulateVariants(
         : campaign.run(jobSettings)
     } finally {
       coverage.stop()
+      restoreBreakpoints()
     }
   }
   // The notice calls the formatter in the middle of a node's code.

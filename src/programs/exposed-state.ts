@@ -4,6 +4,7 @@ import { getOrCreate } from '../simulator/data/collections.ts'
 import { type Fields, isObject } from '../simulator/data/kind.ts'
 import { deserialize } from '../simulator/data/serialize.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
+import { runAsObserver } from '../simulator/kernel/observation.ts'
 import type { NodeDefinition } from '../simulator/node/definition.ts'
 import { isThenable } from '../simulator/node/step.ts'
 import type { EmulatedProcess } from './emulated-process.ts'
@@ -36,7 +37,7 @@ export class ExposedState {
     owner.onEnd = () => {
       for (const provider of this.stateProviders)
         try {
-          this.expose(provider(), provider)
+          this.expose(runAsObserver(provider), provider)
         } catch (error) {
           // A provider may read what the program has not initialized yet, or has already closed.
           if (error instanceof UsageError) owner.uncaught(error)
@@ -61,7 +62,7 @@ export class ExposedState {
     for (const provider of this.stateProviders)
       this.owner.jobs.run(() => {
         try {
-          this.expose(provider(), provider)
+          this.expose(runAsObserver(provider), provider)
         } catch (error) {
           // If a listener or supervisor handled it, properties would check a stale state.
           this.owner.end({ by: 'refusal', error })

@@ -14,6 +14,7 @@ import {
   type SavedFailure,
   type UnreadableFile,
 } from '../corpus/corpus.ts'
+import { readDebuggedFailure } from '../corpus/inline-failure.ts'
 import { findScenarioFile, formatPath, isFolder, projectFolder } from '../corpus/project.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { findExportedScenarios } from './exported-scenarios.ts'
@@ -23,6 +24,8 @@ import { readDefinition, type ScenarioLocation } from './scenario-file.ts'
 export interface SelectedFailure extends SavedFailure {
   /** False if the failure may belong to another scenario and is replayed tentatively. */
   readonly isCertain: boolean
+  /** Set if the environment names it, for a debugger. */
+  readonly isRequested?: true
   /** The default export of the scenario file that the failure names, if that file is loaded. */
   readonly exported: Scenario | undefined
 }
@@ -42,10 +45,20 @@ interface Selection {
 export function selectSavedFailures(
   scenario: Scenario,
   location: ScenarioLocation,
-  corpus: string | undefined,
+  corpus: string | false | undefined,
 ): Selection {
   const saved: SelectedFailure[] = []
   const unreadable: UnreadableFile[] = []
+  const requested = readDebuggedFailure()
+  if (requested)
+    saved.push({
+      path: 'a token',
+      ...requested,
+      isCertain: false,
+      isRequested: true,
+      exported: undefined,
+    })
+  if (corpus === false) return { saved, unreadable }
   const allRoots = listProjectRoots(location)
   const loaded = findExportedScenarios()
   const { file: fileOption } = location

@@ -14,6 +14,7 @@ import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { encodeTokenWithOriginal } from '../explore/replay/token-original.ts'
 import { createRunCache, type RunCache } from '../explore/shrink/run-cache.ts'
 import { restrictToProperty } from '../explore/shrink/trial-runner.ts'
+import { locateSteps } from '../runner/debugger/step-methods.ts'
 import {
   explainWithinBudget,
   formatExplanationHints,
@@ -24,6 +25,7 @@ import { listLoadedFiles } from './exported-scenarios.ts'
 import type { ReportOptions } from './failure-options.ts'
 import { type Palette, plainPalette } from './palette.ts'
 import { announceFailure, createProgressPrinter } from './shrinking-progress.ts'
+import { formatStepNote, readRequestedStep } from './step-debugging.ts'
 import { linkToViewer } from './viewer-link.ts'
 
 /**
@@ -40,6 +42,10 @@ export interface FailingPlan {
   readonly searchOptions?: string
   /** Further failures, or none to search for some. The one that shrinks best is reported. */
   readonly others?: readonly Plan[]
+  /** Whether the plan is reported without further shrinking. */
+  readonly keepsPlan?: boolean
+  /** Whether the test may find another failure next time. */
+  readonly isRandom?: boolean
   /** Whether the scenario itself declares the property. */
   readonly isDeclared: boolean
   /** The name by which the command line finds the scenario; `null` when it has none. */
@@ -95,20 +101,25 @@ export function explainFailure(
   const { scenario, plan, property, found, file, others } = failing
   const { budget, full = false } = options
   const explanation = explainWithinBudget(scenario, plan, property, {
+    isShrunk: failing.keepsPlan,
     budget,
     others,
     cache,
     progress: createProgressPrinter(),
   })
-  const record = createRecordFromExplanation(
-    explanation,
-    createFailureSource(file ?? placeholderFileName),
-  )
+  const record: FailureRecord = {
+    ...createRecordFromExplanation(explanation, createFailureSource(file ?? placeholderFileName)),
+    ...(failing.keepsPlan && { isShrunk: true }),
+  }
+  const restricted = restrictToProperty(scenario, property)
+  const located = locateSteps(restricted, record.plan, explanation.overview.steps, {
+    step: readRequestedStep(),
+  })
   return {
     record,
     text(palette = plainPalette, saved) {
       const [headline, ...rest] = listSections(explanation, full)
-      const recording = recordRun(restrictToProperty(scenario, property), record.plan)
+      const recording = recordRun(restricted, record.plan)
       const link = linkToViewer(scenario, explanation, recording, {
         scenario: record.scenario,
         key: `${scenario.title} ${property} ${record.hash}`,
@@ -116,6 +127,8 @@ export function explainFailure(
         notLive: 'A test wrote it. For a page with the code, run its replay command with --report.',
       })
       rest.push(...formatExplanationHints(explanation, options, 'options'), link)
+      const isRepeatable = budget === undefined && (saved !== undefined || !failing.isRandom)
+      rest.push(formatStepNote(located, isRepeatable ? {} : { failure: record }))
       if (saved?.isNew) rest.push(savedNote)
       const replayHints = saved
         ? [

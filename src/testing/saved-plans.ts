@@ -56,7 +56,11 @@ export function replaySavedFailure(
  * (`found`), or a message that says why it could not be run or decided.
  */
 type FailingSavedFailure =
-  | (ReplayedPlan & { readonly saved: SavedFile; readonly found: string })
+  | (ReplayedPlan & {
+      readonly saved: SavedFile
+      readonly found: string
+      readonly selected: SelectedFailure
+    })
   | { readonly message: string }
 
 /**
@@ -71,7 +75,6 @@ export function findFailingSavedFailure(
   corpus: string | false | undefined,
   failsTest: (replayed: ReplayedPlan) => boolean = () => true,
 ): FailingSavedFailure | null {
-  if (corpus === false) return null
   const { saved, unreadable } = selectSavedFailures(scenario, location, corpus)
   const search = new RegressionSearch(scenario, {
     failureCount: saved.filter(({ isCertain }) => isCertain).length,
@@ -98,14 +101,16 @@ export function findFailingSavedFailure(
     if (replayed === null || replayed.finding === 'upheld' || !failsTest(replayed)) continue
     if (replayed.finding === 'undecided')
       return { message: formatUndecided(`The saved failure ${path}`) }
-    const caveat = isCertain
-      ? ''
-      : ` It was saved for '${failure.scenario}'. If that is another scenario, pass { corpus: false } or another corpus.`
+    const caveat =
+      isCertain || selected.isRequested
+        ? ''
+        : ` It was saved for '${failure.scenario}'. If that is another scenario, pass { corpus: false } or another corpus.`
     const note = replayed.note === null ? '' : ` ${replayed.note}`
     const found = `It is a failure that was saved before, as ${path}.${caveat}${note}`
     return {
       ...replayed,
       found,
+      selected,
       saved: { path, isNew: false, ...getScenarioFileHint(failure, location) },
     }
   }

@@ -11,6 +11,7 @@ import { type CampaignPolicy, type CampaignResult, runCampaign } from '../explor
 import type { DistinctFailure } from '../explore/distinct-failures.ts'
 import { addSchedule } from '../explore/regression/record-schedule.ts'
 import { createFailureRecord } from '../explore/replay/create-failure-record.ts'
+import { isShrunkPlan } from '../explore/replay/failure-record.ts'
 import { formatRunName } from '../explore/run-name.ts'
 import {
   describeSystematicFailure,
@@ -110,10 +111,22 @@ export function testSavedFailures(
   const failing = findFailingSavedFailure(scenario, location, options.corpus, failsTest)
   if (failing === null) return null
   if ('message' in failing) return { verdict: 'undecided', text: () => failing.message }
-  const { run, saved } = failing
+  const { run, saved, selected } = failing
   const found = [failing.found, ...(describeInputs?.(run.plan, saved.path) ?? [])].join(' ')
   const { property } = run.violations[0]!
-  const plan = { scenario, plan: run.plan, property, found, isDeclared, file: location.name }
+  // A report may have advised a budget for a smaller counterexample.
+  const keepsPlan =
+    isShrunkPlan(selected.failure, run.plan) &&
+    (selected.isRequested ?? options.budget === undefined)
+  const plan = {
+    scenario,
+    plan: run.plan,
+    property,
+    found,
+    keepsPlan,
+    isDeclared,
+    file: location.name,
+  }
   return {
     verdict: 'violated',
     violated: run.violations.map((violation) => violation.property),

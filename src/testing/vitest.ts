@@ -2,6 +2,7 @@ import { type ExpectStatic, expect } from 'vitest'
 import type { Model } from '../simulator/checkers/linearizability/model.ts'
 import type { Property } from '../simulator/checkers/property.ts'
 import { watchForStalls } from './stall-notice.ts'
+import { liftTimeoutForDebugger, muteUntilRequestedStep } from './step-debugging.ts'
 import { toHaveExercised } from './vitest/exercised.ts'
 import { toBeLinearizable } from './vitest/linearizable.ts'
 import { type Replayable, toReplayIdentically } from './vitest/replay-identically.ts'
@@ -9,6 +10,8 @@ import { type ExplainedOptions, toUphold, type UpholdOptions } from './vitest/up
 
 expect.extend({ toUphold, toBeLinearizable, toHaveExercised, toReplayIdentically })
 watchForStalls()
+muteUntilRequestedStep()
+liftTimeoutForDebugger()
 
 /**
  * The return type of vitest's own matchers on this assertion: a promise after `.resolves` in vitest

@@ -58,10 +58,10 @@ describe('a token in toUphold', () => {
     )
   })
 
-  it('runs only its plan under a debugger', () => {
+  it('has the same verdict under a debugger', () => {
     inspector.open(0, '127.0.0.1')
     onTestFinished(() => inspector.close())
-    expect(() => expect(edited).toUphold({ token })).toThrow('[passing-replay:')
+    expect(() => expect(edited).toUphold({ token, budget: 0 })).toThrow('saved before')
   })
 
   it.each([

@@ -1,5 +1,6 @@
 import { isReplacedBy, locateFailure, removeFailure, saveFailure } from '../../corpus/corpus.ts'
 import { appendHostDifferences, createFailureSource } from '../../corpus/host.ts'
+import { formatWithVariables } from '../../corpus/inline-failure.ts'
 import { createReplayArgument, tokenLengthMax } from '../../corpus/replay-argument.ts'
 import { assertionNote } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
@@ -15,9 +16,13 @@ import { replay } from '../../explore/replay/replay.ts'
 import { isToken } from '../../explore/replay/token.ts'
 import { encodeTokenWithOriginal, expandToken } from '../../explore/replay/token-original.ts'
 import { formatRunName } from '../../explore/run-name.ts'
+import { muteBreakpoints } from '../../runner/debugger/muting.ts'
+import { describeStop, parseStepNumber, suggestStep } from '../../runner/debugger/step-request.ts'
 import { formatExplanationHints } from '../../runner/reports/budgeted-explanation.ts'
 import { exportFailure } from '../../runner/reports/run-export.ts'
-import { runInWorker } from '../../runner/threads/thread-task.ts'
+import { runInlineOrInWorker } from '../../runner/threads/main-thread.ts'
+import { runInWorker, type ThreadOptions } from '../../runner/threads/thread-task.ts'
+import { isDebugging } from '../../runner/threads/watchdog.ts'
 import type {
   ExplainMessage,
   ExplainResult,
@@ -50,6 +55,8 @@ interface ExplainCommandOptions extends RunSelectionOptions, ExportOptions {
   /** Print the full explanation without truncating it. */
   readonly full: boolean
   readonly report?: string
+  /** The number of the step at which a debugger stops. */
+  readonly step?: string
   /** The corpus directory, or false to disable saving. */
   readonly corpus: string | false
 }
@@ -64,12 +71,16 @@ export async function explainCommand(
   options: ExplainCommandOptions,
 ): Promise<ExitCode> {
   const budget = options.budget === undefined ? undefined : parseTime(options.budget)
+  const step = options.step === undefined ? undefined : parseStepNumber(options.step, '--step')
+  // A debugging session leaves the saved failures as they are.
+  const corpus = step === undefined && options.corpus
+  muteBreakpoints()
   requireReportName(options.report)
   const exportTo = parseExportTarget(options)
   const { scenario, file, seed, failure: given, stall } = await selectRun(name, args, options)
   const failure = given && isToken(name) ? expandToken(scenario, given) : given
   const interrupt = new AbortController()
-  process.once('SIGINT', () => interrupt.abort())
+  if (!isDebugging()) process.once('SIGINT', () => interrupt.abort())
   const progressLine = new ProgressLine()
   progressLine.showIfSlow(() => 'repeating the failure, and looking for others like it')
   const task: ExplainTask = {
@@ -79,24 +90,21 @@ export async function explainCommand(
     property: options.property ?? null,
     also: parseSeedList(options.also),
     alone: options.alone,
-    postsUnshrunk: failure === null && options.corpus !== false,
+    postsUnshrunk: failure === null && corpus !== false,
     budget,
+    step,
+    includesPrograms: options.full,
   }
   let unshrunk: UnshrunkFailure | undefined
-  const explanation = await runInWorker<ExplainTask, ExplainMessage, ExplainResult>(
-    'explain-worker',
-    task,
-    {
-      stall,
-      nodes: Object.keys(scenario.nodes),
-      signal: interrupt.signal,
-      onProgress(message) {
-        if (!('unshrunk' in message)) progressLine.show(() => formatProgress(message))
-        else if (options.corpus !== false)
-          unshrunk = new UnshrunkFailure(options.corpus, message.unshrunk)
-      },
+  const explanation = await executeTask(task, {
+    stall,
+    nodes: Object.keys(scenario.nodes),
+    signal: interrupt.signal,
+    onProgress(message) {
+      if (!('unshrunk' in message)) progressLine.show(() => formatProgress(message))
+      else if (corpus !== false) unshrunk = new UnshrunkFailure(corpus, message.unshrunk)
     },
-  ).finally(() => progressLine.clear())
+  }).finally(() => progressLine.clear())
   if (explanation.violation === null) {
     if (explanation.undecidedReason !== undefined) {
       console.log(`The saved failure could not be decided: ${explanation.undecidedReason}`)
@@ -121,13 +129,22 @@ export async function explainCommand(
   const record = createRecordFromExplanation(explanation, origin)
   const { plan, property } = record
   const token = encodeTokenWithOriginal(scenario, record, tokenLengthMax)
-  const printReplayCommand = (argument = createReplayArgument(token)) =>
-    console.log(`\nTo see it again:\n  ${formatCommand('replay', argument)}`)
+  const printReplayCommand = (argument = createReplayArgument(token)) => {
+    if (step !== undefined) return
+    const hint = `or with --step ${suggestStep(explanation.overview.steps)} to debug that step`
+    console.log(`\nTo see it again, ${hint}:\n  ${formatCommand('replay', argument)}`)
+  }
   const { full } = options
   const hints = formatExplanationHints(explanation, { budget, full }, 'flags')
   const text = [explanationText(explanation, { full }), ...hints].join('\n\n')
   const width = process.stdout.isTTY ? process.stdout.columns : Infinity
   console.log(wrapIndented(text, width))
+  const located = { steps: explanation.overview.steps, stop: explanation.stop }
+  if (step !== undefined) {
+    const command = formatWithVariables({}, ['node', '--inspect-wait', ...process.argv.slice(1)])
+    console.log(`\n${describeStop(step, located, command)}`)
+    if (located.stop === undefined) return exitCodes.usage
+  }
   const usedOtherSeed = explanation.instead !== null
   if (usedOtherSeed) {
     const seedArgs =
@@ -139,7 +156,7 @@ export async function explainCommand(
       `\nTo have ${seed === null ? 'the saved failure' : formatRunName(`${seed}`)} itself explained:\n  ${explainCommandText}`,
     )
   }
-  if (options.corpus === false) printReplayCommand()
+  if (corpus === false) printReplayCommand()
   else {
     const original =
       failure ?? createFailureRecord(scenario, planOf(scenario, seed!), property, origin)
@@ -150,14 +167,14 @@ export async function explainCommand(
     }
     let saved: ReturnType<typeof saveFailure> | undefined
     try {
-      saved = unshrunk?.replace(shrunk) ?? saveFailure(options.corpus, shrunk)
+      saved = unshrunk?.replace(shrunk) ?? saveFailure(corpus, shrunk)
     } finally {
       // The shrunk run must not be lost if the corpus cannot be written.
       printReplayCommand(saved?.path)
     }
     const { path, isNew } = saved
     if (isNew) console.log(`\nSaved as ${path}, to be replayed first from now on.`)
-    const originalPath = locateFailure(options.corpus, original)
+    const originalPath = locateFailure(corpus, original)
     // After a change to the code, a saved plan may throw another error than the one it recorded.
     const isSameError = () =>
       property !== noCrash.name ||
@@ -176,6 +193,16 @@ export async function explainCommand(
     console.log(`\n${await exportFailure({ file, scenario, stall }, record, target)}`)
   }
   return exitCodes.violated
+}
+
+/** A debugger is attached to the main thread. */
+async function executeTask(
+  task: ExplainTask,
+  options: ThreadOptions<ExplainMessage>,
+): Promise<ExplainResult> {
+  if (!isDebugging()) return await runInWorker('explain-worker', task, options)
+  const { explainRun } = await import('../../runner/workers/explain-worker.ts')
+  return await runInlineOrInWorker('explain-worker', explainRun, task, options)
 }
 
 function formatProgress({ size, trials, isAnalysing }: ShrinkProgress): string {

@@ -4,6 +4,7 @@ import { formatCommand } from '../../corpus/shell-command.ts'
 import { listRunDiagnostics } from '../../explore/batch-diagnostics.ts'
 import { parseBreakpoint } from '../../explore/replay/breakpoint.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
+import { muteBreakpoints } from '../../runner/debugger/muting.ts'
 import { formatExportMessage } from '../../runner/reports/run-export.ts'
 import { runInlineOrInWorker } from '../../runner/threads/main-thread.ts'
 import {
@@ -39,6 +40,8 @@ interface ReplayCommandOptions extends RunSelectionOptions, WhatIfOptions, Expor
   readonly until?: string
   readonly expectPass?: true
   readonly report?: string
+  /** The number of the step at which a debugger stops. */
+  readonly step?: string
 }
 
 /**
@@ -50,6 +53,7 @@ export async function replayCommand(
   args: readonly string[],
   options: ReplayCommandOptions,
 ): Promise<ExitCode> {
+  if (options.step !== undefined) return await debugStep(name, args, options)
   if (!options.expectPass) return await replay(name, args, options)
   try {
     return await expectPass(name, args, options)
@@ -58,6 +62,20 @@ export async function replayCommand(
     console.error(error instanceof UsageError ? error.message : String(error))
     return exitCodes.bisectSkip
   }
+}
+
+/** The numbers of steps are those that `explain` prints. */
+async function debugStep(
+  name: string,
+  args: readonly string[],
+  options: ReplayCommandOptions,
+): Promise<ExitCode> {
+  if (options.until ?? options.expectPass ?? parseWhatIf(options))
+    throw new UsageError(
+      'Expected --step without --until, --without, --inject and --expect-pass, because it names a step of the unmodified failure.',
+    )
+  const { explainCommand } = await import('./explain-command.ts')
+  return await explainCommand(name, args, { ...options, alone: false, full: false, corpus: false })
 }
 
 /** A replay runs only the plan, which an edit may have moved away from the bug. */
@@ -102,6 +120,7 @@ async function replay(
     )
   const target = await selectRun(name, args, options)
   if (change !== null) return await runWhatIf(target, change)
+  muteBreakpoints()
   const run = await executeReplay(target, { until, exportTo, transcript: true })
   const { file, scenario, failure, seed } = target
   const noLongerFails =

@@ -10,6 +10,11 @@ import {
   STALL_OPTION,
 } from './shared-options.ts'
 
+const STEP_OPTION = [
+  '--step <number>',
+  "stop a debugger at this step of the failure's report",
+] as const
+
 /** Registers the commands that analyse one failure, scenario or protocol. */
 export function addDebugCommands(program: Command): void {
   program
@@ -43,6 +48,7 @@ export function addDebugCommands(program: Command): void {
       '--expect-pass',
       'for git bisect: exit 0 if the run passes, 1 if it fails, 125 if undecided',
     )
+    .option(...STEP_OPTION)
     .option('--export <file>', 'write the run to a .jsonl, .log, .json, .mmd, .edn or .svg file')
     .option(...EXPORT_FORMAT_OPTION)
     .option('--report <file>', 'write the run as an HTML report')
@@ -69,6 +75,7 @@ export function addDebugCommands(program: Command): void {
       '--budget <time>',
       'time limit for shrinking and analysis (default: a fixed amount of work)',
     )
+    .option(...STEP_OPTION)
     .option('--full', 'also print the whole causal trace and script', false)
     .option(
       '--export <file>',

@@ -10,18 +10,18 @@ import { findBase } from '../departures/base.ts'
 import { investigate } from './investigation.ts'
 import type { SourceLocator } from './step-sources.ts'
 import { createSummary } from './summary/summary.ts'
-import { formatSummaryBody } from './summary/summary-text.ts'
+import type { FailureSummary } from './summary/summary-text.ts'
 
 /**
- * Returns the lines of the steps, as the report of a property has them.
+ * Returns the steps, as the report of a property has them; `null` if the run is undecided.
  * @param cause What the assertion threw.
  */
-export function formatAssertionSteps(
+export function summarizeAssertion(
   scenario: Scenario,
   plan: Plan,
   cause: unknown,
   sourceOf?: SourceLocator,
-): string[] {
+): FailureSummary | null {
   const { endedAt, violations } = simulate(scenario, { plan })
   // The analysis starts from a violation, so this one stands for the assertion. It has no message,
   // because steps are left out if they concern another key than the one that a message names, and
@@ -39,7 +39,7 @@ export function formatAssertionSteps(
   // The assertion saw a run that the violation of another property had ended.
   const ended = violations.length > 0 ? { ...plan, until: endedAt } : plan
   const run = simulate(failing, { plan: ended, record: true })
-  if (run.violations.length === 0) return []
+  if (run.violations.length === 0) return null
   const { analysis, facts } = investigate(
     failing,
     { plan: ended, run },
@@ -55,5 +55,5 @@ export function formatAssertionSteps(
   )
   const { summary } = createSummary(analysis, facts)
   // No run has tested which faults the assertion needs.
-  return formatSummaryBody({ ...summary, introduction: [] })
+  return { ...summary, introduction: [] }
 }

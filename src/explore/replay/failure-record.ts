@@ -1,3 +1,4 @@
+import { equal } from '../../simulator/data/equal.ts'
 import { isObject } from '../../simulator/data/kind.ts'
 import { deserialize } from '../../simulator/data/serialize.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -52,6 +53,8 @@ export interface FailureRecord {
   readonly original?: Plan
   /** @internal In a token, that plan or the seed which gives it. */
   readonly shrunkFrom?: Plan | string
+  /** @internal Marks a shrunk plan without its original, as in a token that has no room for it. */
+  readonly isShrunk?: true
   /** The trace hash of the plan's run, with only this property checked. */
   readonly hash: string
   /** The violation message. */
@@ -62,6 +65,12 @@ export interface FailureRecord {
   readonly schedule?: Schedule
   /** @internal Its steps, by their causes. Also absent if the run does not consist of steps. */
   readonly steps?: SavedSteps
+}
+
+/** Whether a plan is the shrunk one of a failure. Shrinking it again would renumber its steps. */
+export function isShrunkPlan(failure: FailureRecord, plan: Plan): boolean {
+  const { original, shrunkFrom, isShrunk } = failure
+  return (original ?? shrunkFrom ?? isShrunk) !== undefined && equal(failure.plan, plan)
 }
 
 export const failureFormat = 'lightcone-failure/1'

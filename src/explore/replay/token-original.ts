@@ -19,7 +19,7 @@ export function encodeTokenWithOriginal(
   if (equal(original, planOf(scenario, original.seed)))
     return encodeToken({ ...failure, shrunkFrom: original.seed })
   const token = encodeToken({ ...failure, shrunkFrom: original })
-  return token.length <= lengthMax ? token : encodeToken(failure)
+  return token.length <= lengthMax ? token : encodeToken({ ...failure, isShrunk: true })
 }
 
 /** Prepares a token's failure for the search near it. */

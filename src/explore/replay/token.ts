@@ -36,13 +36,14 @@ export function encodeToken({
   sameTitle,
   testRunner,
   shrunkFrom,
+  isShrunk,
 }: FailureRecord): string {
   const fields: unknown[] = [engine, scenario, property, hash, plan]
   if (trail !== undefined) {
     const { events, every, hashes } = downsampleTrail(trail, trailHashesMax)
     fields.push(events, every, hashes)
     // Releases up to 0.7.0 ignore a field at this position.
-    const optionalFields = withoutUndefined({ host, sameTitle, testRunner, shrunkFrom })
+    const optionalFields = withoutUndefined({ host, sameTitle, testRunner, shrunkFrom, isShrunk })
     if (Object.keys(optionalFields).length > 0) fields.push(optionalFields)
   }
   if (failsAssertion) fields.push(true)

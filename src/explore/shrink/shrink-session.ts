@@ -51,6 +51,8 @@ export interface ShrinkOptions {
   readonly stopCutting?: () => boolean
   /** @internal The plan comes from the model checker: fewer pins must not make its run longer. */
   readonly mustNotLengthen?: boolean | undefined
+  /** @internal The plan is the result of shrinking, and is returned as it is. */
+  readonly isShrunk?: boolean | undefined
   /** Progress counters shared with a watchdog thread (see `SimulationOptions`). */
   readonly vitals?: Int32Array
   /** @internal Shares the runs of real code with the caller. */
@@ -140,7 +142,8 @@ export class ShrinkSession {
       onImproved: (better) => options.progress?.(this.measure(better), this.trialCount),
     }
     this.best = new BestPlan(this.context, () => true)
-    this.isAlreadyShrunk = readSteeringNote(initialRun) !== undefined && plan.steering!.isMinimal
+    this.isAlreadyShrunk =
+      options.isShrunk || (readSteeringNote(initialRun) !== undefined && plan.steering!.isMinimal)
     this.isDone = this.isAlreadyShrunk
   }
 
@@ -214,7 +217,7 @@ export class ShrinkSession {
       before: this.originalSize,
       after: this.measure(plan),
       trials: this.trialCount,
-      minimal: this.isDone,
+      minimal: this.isDone && !(this.isAlreadyShrunk && plan.steering?.isMinimal === false),
       ...(steering && { steering }),
     }
   }

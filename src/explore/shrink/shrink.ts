@@ -14,6 +14,7 @@ export const shrinkOptionsSchema: is.Shape<ShrinkOptions> = {
   stopCutting: is.callback(),
   stopSteering: is.callback(),
   mustNotLengthen: is.anything,
+  isShrunk: is.anything,
   // Progress counters shared with a watchdog thread.
   vitals: is.anything,
   cache: is.anything,
@@ -47,6 +48,7 @@ export function shrink(
     return session
   }
   const primary = createSession(plan)
+  if (options.isShrunk) return primary.getResult()
   primary.resume(firstRoundBudget)
 
   const shrinkUncut = () => {

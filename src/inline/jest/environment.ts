@@ -5,6 +5,7 @@ import { realpathSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { libraryRequire } from '../../compiler/files.ts'
+import { hitBridgeName } from '../../runner/debugger/method-finder.ts'
 import { bridgeName } from '../checks/assertion-coverage.ts'
 import { fakeTimerAdvice } from '../globals/fake-timers.ts'
 import { installGlobals } from '../globals/install.ts'
@@ -112,9 +113,10 @@ export default class LightconeEnvironment extends BaseEnvironment {
       },
     })
     // The debugger evaluates a breakpoint's condition in the sandbox.
-    Object.defineProperty(sandbox, bridgeName, {
-      value: (key: string) => Reflect.get(globalThis, bridgeName)(key),
-    })
+    for (const name of [bridgeName, hitBridgeName])
+      Object.defineProperty(sandbox, name, {
+        value: (key: unknown) => Reflect.get(globalThis, name)(key),
+      })
     shareBuiltInTypes(sandbox)
     wrapSandbox(sandbox)
     trackSpies(this.moduleMocker)

@@ -1,8 +1,10 @@
 import { passesToEndOfPlan } from '../../corpus/replay-saved.ts'
 import { formatRunName } from '../../explore/run-name.ts'
+import { runForDebugger } from '../../runner/debugger/muting.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { printDiagnostics } from '../../testing/report-diagnostics.ts'
 import { reportStartUpCrash } from '../../testing/start-up-crash.ts'
+import { readRequestedStep } from '../../testing/step-debugging.ts'
 import type { TestDiagnostics } from '../checks/test-diagnostics.ts'
 import type { OuterProperty } from '../generated/outer-property.ts'
 import { describeLostOperation, restoreShrinks } from '../generated/saved-operations.ts'
@@ -16,6 +18,13 @@ import { beginReport } from './failure-report.ts'
 
 const impureAdvice =
   'An arbitrary must not read counters, clocks or other state, and a run must not change its constants.'
+
+/** How to treat the run of a saved failure or a token. */
+interface Replayed {
+  readonly isSaved?: boolean
+  /** Whether its plan is reported without further shrinking. */
+  readonly keepsPlan?: boolean
+}
 
 interface TestContext {
   readonly inline: InlineScenario
@@ -48,7 +57,7 @@ export class FailureHandler {
   }
 
   /** @param origin A sentence that says which run this is, for the report. */
-  requirePass(run: Run, origin: string, isSaved = false): void {
+  requirePass(run: Run, origin: string, replayed: Replayed = {}): void {
     const { context, deferred } = this
     const { options, diagnostics, keptRunsMax } = context
     const { scenario } = context.inline
@@ -60,14 +69,17 @@ export class FailureHandler {
       )
     if (this.failingRuns.length < keptRunsMax) this.failingRuns.push(run)
     if (this.repeatsExpectedFailure(run)) return
-    const announce = () => this.announce(run, origin, isSaved)
+    const announce = () => this.announce(run, origin, replayed)
     if (deferred.has(run) && !this.isExpected(run)) {
       deferred.add(run, announce)
       return
     }
     if (!this.isExpected(run)) printDiagnostics(scenario, run.diagnostics)
     const startUpCrash = options.full || this.isExpected(run) ? null : reportStartUpCrash(run)
-    if (startUpCrash !== null) throw startUpCrash
+    if (startUpCrash !== null) {
+      runForDebugger(scenario, run.plan)
+      throw startUpCrash
+    }
     context.requireRepeatable(run)
     if (this.isExpected(run)) this.hasFailedAsExpected = true
     else if (options.keepGoing) deferred.add(run, announce)
@@ -107,7 +119,7 @@ export class FailureHandler {
   }
 
   /** Returns the function that shrinks the failure and creates its error. */
-  private announce(run: Run, origin: string, isSaved: boolean): () => Error {
+  private announce(run: Run, origin: string, { isSaved, keepsPlan }: Replayed): () => Error {
     const { inline, files, options, outerProperty, searchOptions } = this.context
     if (inline.workload) restoreShrinks(run.plan, inline.workload)
     const lost = describeLostOperation(run.plan, inline.workload)
@@ -116,7 +128,8 @@ export class FailureHandler {
     const createError = beginReport(inline, files, {
       run,
       origin: lost === null ? origin : `${origin} It cannot be saved: ${lost}. ${impureAdvice}`,
-      shouldSave: isNew && options.save !== false,
+      shouldSave: isNew && options.save !== false && readRequestedStep() === undefined,
+      keepsPlan,
       searchOptions: isNew && !isGiven && !outerProperty ? searchOptions : null,
       options,
       outerProperty,

@@ -51,6 +51,7 @@ import {
   listPendingAwaits,
   trackAwaits,
 } from './pending-awaits.ts'
+import { addMethods, formatStepAdvice } from './step-advice.ts'
 import { findOverrun, type Overrun } from './time-limit.ts'
 
 /** Keeps the report of a stack overflow short. */
@@ -66,6 +67,8 @@ interface FoundFailure {
   readonly origin: string
   /** Whether to save it in the corpus. */
   readonly shouldSave: boolean
+  /** Whether its plan is reported without further shrinking. */
+  readonly keepsPlan: boolean | undefined
   /** The options of the test's search, as source code; `null` if the report needs no token. */
   readonly searchOptions: string | null
   readonly options: ReportOptions
@@ -95,7 +98,7 @@ export function beginReport(
   files: FailureFiles,
   found: FoundFailure,
 ): () => Error {
-  const run = shortenRunawayLoop(inline.scenario, found.run)
+  const run = found.keepsPlan ? found.run : shortenRunawayLoop(inline.scenario, found.run)
   const overrun = findOverrun(inline, run)
   const shouldSave = found.shouldSave && !overrun?.isLimitTooLow
   const announced = withDiagnosticRuns(inline, run, () =>
@@ -170,6 +173,7 @@ function createError(
   const explanation = explainWithinBudget(scenario, run.plan, property, {
     budget,
     cache,
+    isShrunk: failure.keepsPlan,
     progress: createProgressPrinter(),
     annotatePlan: (plan) => describeAfterRun(inline, scenario, plan),
   })
@@ -189,8 +193,10 @@ function createError(
   const [stuckAt] = parseFrames(
     listPendingAwaits(state).find(({ node }) => node === testNodeName)?.frame,
   )
+  const located = addMethods(inline, scenario, explanation, full)
   const summaryData = {
     ...explanation.overview,
+    steps: located.steps,
     introduction: [
       ...describeLongerWait(inline, scenario, explanation, state),
       ...(explanation.overview.introduction ?? []),
@@ -200,12 +206,19 @@ function createError(
       source: stuckAt?.location ?? null,
     }),
   }
+  const replayAdvice = saveExplained(scenario, files, explanation, failure)
   const notes = [
     ...describeLikelyCauses(scenario, run),
     ...fakes.usage.advice,
     ...formatExplanationHints(explanation, options, 'options'),
     ...(shouldSave && outerProperty ? [unsavedNote] : []),
-    ...saveExplained(scenario, files, explanation, failure),
+    ...replayAdvice,
+    formatStepAdvice(located, {
+      files,
+      explanation,
+      hasReplayAdvice: replayAdvice.length > 0,
+      isRepeatable: budget === undefined && failure.failingTrials === undefined,
+    }),
     linkToViewer(scenario, { ...explanation, overview: summaryData }, recording, {
       scenario: outerProperty?.reportName ?? files.name,
       key: files.reportKey,

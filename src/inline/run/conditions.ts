@@ -4,6 +4,7 @@ import { types } from 'node:util'
 import { captureFrames } from '../../corpus/caller.ts'
 import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { UnavailableStateError, UsageError } from '../../simulator/kernel/errors.ts'
+import { runAsObserver } from '../../simulator/kernel/observation.ts'
 import { isThenable } from '../../simulator/node/step.ts'
 import { createRejection } from '../sim-node.ts'
 import type { CapturedStack } from '../stack-frames.ts'
@@ -55,7 +56,7 @@ export function guardCondition(
 function evaluateIfAvailable(condition: () => unknown, status: { isEvaluated: boolean }): unknown {
   try {
     status.isEvaluated = isEvaluating = true
-    return condition()
+    return runAsObserver(condition)
   } catch (error) {
     status.isEvaluated = false
     if (error instanceof UnavailableStateError) return undefined

@@ -5,6 +5,7 @@
 
 import type { Session } from 'node:inspector'
 import v8 from 'node:v8'
+import { isInBreakpointCondition } from '../../runner/debugger/muting.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 
 const { _tickCallback: tickCallback } = process as { _tickCallback?: () => void }
@@ -33,6 +34,7 @@ export function drainMicrotasks(): void {
  * the queue go on. That happens after a microtask of our own, so no code is interrupted halfway.
  */
 export function discardMicrotasks(): void {
+  if (isInBreakpointCondition) abandonProcess()
   isDiscarding = true
   if (isTerminationPending) return
   isTerminationPending = true
@@ -47,6 +49,16 @@ export function discardMicrotasks(): void {
     // V8 notices the request only at a call or in a loop.
     for (;;);
   })
+}
+
+/** The alternative is a hang that even the debugger could not interrupt. */
+function abandonProcess(): void {
+  const message =
+    'lightcone: a run is in an endless loop of promises, which cannot be ended while breakpoints are muted. To debug it, replay its saved file, or use the option seed without LIGHTCONE_STEP.'
+  // The running node has replaced the public functions.
+  const { _rawDebug: print, reallyExit } = Object(process)
+  print(message)
+  reallyExit(1)
 }
 
 function connectInspector(): Session {

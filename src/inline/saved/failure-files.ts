@@ -131,7 +131,7 @@ export class FailureFiles {
   get source(): FailureSource &
     Pick<
       FailureRecord,
-      'test' | 'testTitle' | 'sameTitle' | 'testRunner' | 'fromToken' | 'original'
+      'test' | 'testTitle' | 'sameTitle' | 'testRunner' | 'fromToken' | 'original' | 'isShrunk'
     > {
     return {
       ...createFailureSource(this.name),
@@ -139,6 +139,7 @@ export class FailureFiles {
       ...(this.testTitle !== undefined && { testTitle: this.testTitle }),
       ...(this.token?.fromToken && { fromToken: this.token.fromToken }),
       ...(this.token?.original && { original: this.token.original }),
+      ...(this.token?.isShrunk && { isShrunk: true }),
       ...(this.sameTitle && { sameTitle: this.sameTitle }),
       ...(jestFile && { testRunner: 'jest' }),
     }

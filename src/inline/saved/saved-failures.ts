@@ -8,12 +8,12 @@ import { checkSavedFailure } from '../../corpus/replay-saved.ts'
 import { describeSkippedFault } from '../../corpus/skipped-fault.ts'
 import { describeStaleFailure } from '../../corpus/stale-failure.ts'
 import { RegressionSearch } from '../../explore/regression/regression-search.ts'
-import type { FailureRecord } from '../../explore/replay/failure-record.ts'
-import { isDebugging } from '../../runner/threads/watchdog.ts'
+import { type FailureRecord, isShrunkPlan } from '../../explore/replay/failure-record.ts'
 import type { DiagnosticSet } from '../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { type Plan, validatePlan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
+import { unmuteForEndlessLoop } from '../debugged-test.ts'
 import { describeLostOperation, describeOutdatedOperations } from '../generated/saved-operations.ts'
 import type { InlineScenario } from '../inline-scenario.ts'
 
@@ -34,14 +34,10 @@ interface ReplayContext {
 export function* replaySavedFailures(
   saved: readonly NamedFailure[],
   context: ReplayContext,
-): Generator<{ readonly run: Run; readonly origin: string }> {
+): Generator<{ readonly run: Run; readonly origin: string; readonly isShrunk: boolean }> {
   const { inline, seedCount, diagnostics, isNamed, executeTest } = context
   const { scenario } = inline
-  // The runs of a search would hit the user's breakpoints.
-  const search =
-    isNamed && isDebugging()
-      ? null
-      : new RegressionSearch(scenario, { failureCount: saved.length, seeds: seedCount })
+  const search = new RegressionSearch(scenario, { failureCount: saved.length, seeds: seedCount })
   for (const named of saved) {
     const { path = 'the token', failure } = named
     const name = formatFailureName(named)
@@ -52,6 +48,7 @@ export function* replaySavedFailures(
       const reason = appendHostDifferences(`The ${name} no longer fits this test`, failure)
       throw new UsageError(`${reason}. ${error.message} If that change is intended, delete it.`)
     }
+    unmuteForEndlessLoop(failure)
     const record = dropLostOperations({ path, failure }, context)
     if (record === null) continue
     const { result, note, stale, skipped } = checkSavedFailure(scenario, record, search, {
@@ -73,7 +70,7 @@ export function* replaySavedFailures(
     ]
       .filter(Boolean)
       .join(' ')
-    yield { run: result.run, origin }
+    yield { run: result.run, origin, isShrunk: isShrunkPlan(failure, result.run.plan) }
   }
 }
 

@@ -14,6 +14,8 @@ import type { NodeEnvironment } from '../../simulator/node/node-environment.ts'
 import { defaultContinuations } from '../../simulator/simulation/loop/real-code-loops.ts'
 import type { SimulatedEnvironment } from '../../simulator/simulation/loop/simulated-environment.ts'
 
+export const endlessLoopErrorName = 'EndlessLoopError'
+
 /** So many continuations before the limit are sampled, which covers most loops several times. */
 const sampledContinuations = 300
 
@@ -150,7 +152,7 @@ function createLoopError(frames: readonly StackFrame[]): Error {
   const error = new Error(
     `A loop${where} never lets time advance. Make it end, or wait for a timer in it. If its work is finite, raise the option continuations, the limit on promise callbacks and ticks at one instant (by default ${formatCount(defaultContinuations)}).`,
   )
-  error.name = 'EndlessLoopError'
+  error.name = endlessLoopErrorName
   error.stack = [`${error.name}: ${error.message}`, ...frames.map(({ text }) => text)].join('\n')
   return error
 }

@@ -77,7 +77,10 @@ export function createSourceLocator(): SourceLocator {
 }
 
 /** Test runners compile the user's files, and embed the source map as a data URL. */
-function applyInlineMap(url: string | undefined, { line, column }: Position): Position | null {
+export function applyInlineMap(
+  url: string | undefined,
+  { line, column }: Position,
+): Position | null {
   if (!url?.startsWith('data:')) return null
   const json = Buffer.from(url.slice(url.indexOf(',') + 1), 'base64').toString()
   const entry = new SourceMap(JSON.parse(json)).findEntry(line - 1, column - 1)

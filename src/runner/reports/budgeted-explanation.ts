@@ -11,6 +11,7 @@ import type { Micros } from '../../simulator/kernel/time.ts'
 import { getEventCost } from '../../simulator/simulation/scenario/event-cost.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { runMuted } from '../debugger/muting.ts'
 import { createSourceLocator, type SourceLocator } from '../loader/function-locations.ts'
 import { readSourceLine } from '../loader/source-locations.ts'
 import { watchdogLayout } from '../threads/watchdog.ts'
@@ -18,7 +19,7 @@ import { watchdogLayout } from '../threads/watchdog.ts'
 interface BudgetOptions
   extends Pick<
     ExplainOptions,
-    'vitals' | 'progress' | 'cache' | 'mustNotLengthen' | 'annotatePlan'
+    'vitals' | 'progress' | 'cache' | 'mustNotLengthen' | 'isShrunk' | 'annotatePlan'
   > {
   /** A limit in µs of real time, for shrinking and analysis together, instead of the default. */
   readonly budget?: Micros | undefined
@@ -78,35 +79,38 @@ export function explainWithinBudget(
   const isSlicingOver = createLimit(slicing)
   let locator: SourceLocator | undefined
   try {
-    return explainWithShortLoops(scenario, plan, property, {
-      vitals,
-      cache,
-      mustNotLengthen: options.mustNotLengthen,
-      sourceOf: (handler, depth) => {
-        locator ??= createSourceLocator()
-        return locator.locate(handler, depth)
-      },
-      readLine: readSourceLine,
-      stop: () => isShrinkingOver() || options.isInterrupted?.() === true,
-      stopCutting: () => isCuttingOver() || options.isInterrupted?.() === true,
-      stopSteering: () => isSteeringOver() || options.isInterrupted?.() === true,
-      stopAnalysis: () => {
-        options.onAnalysisStep?.()
-        return isAnalysisOver()
-      },
-      stopSlicing: () => {
-        options.onAnalysisStep?.()
-        return isSlicingOver()
-      },
-      ...(progress && { progress }),
-      ...(options.annotatePlan && { annotatePlan: options.annotatePlan }),
-      ...(others && {
-        others: (stop) =>
-          others.length > 0
-            ? others
-            : findOtherFailures(scenario, plan, property, { stop, vitals }),
+    return runMuted(() =>
+      explainWithShortLoops(scenario, plan, property, {
+        vitals,
+        cache,
+        mustNotLengthen: options.mustNotLengthen,
+        isShrunk: options.isShrunk,
+        sourceOf: (handler, depth) => {
+          locator ??= createSourceLocator()
+          return locator.locate(handler, depth)
+        },
+        readLine: readSourceLine,
+        stop: () => isShrinkingOver() || options.isInterrupted?.() === true,
+        stopCutting: () => isCuttingOver() || options.isInterrupted?.() === true,
+        stopSteering: () => isSteeringOver() || options.isInterrupted?.() === true,
+        stopAnalysis: () => {
+          options.onAnalysisStep?.()
+          return isAnalysisOver()
+        },
+        stopSlicing: () => {
+          options.onAnalysisStep?.()
+          return isSlicingOver()
+        },
+        ...(progress && { progress }),
+        ...(options.annotatePlan && { annotatePlan: options.annotatePlan }),
+        ...(others && {
+          others: (stop) =>
+            others.length > 0
+              ? others
+              : findOtherFailures(scenario, plan, property, { stop, vitals }),
+        }),
       }),
-    })
+    )
   } finally {
     locator?.close()
   }

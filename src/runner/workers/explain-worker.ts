@@ -4,21 +4,24 @@ import type { Explanation } from '../../explore/explain/explain.ts'
 import { addSchedule } from '../../explore/regression/record-schedule.ts'
 import { RegressionSearch } from '../../explore/regression/regression-search.ts'
 import { createFailureRecord } from '../../explore/replay/create-failure-record.ts'
-import type { FailureRecord } from '../../explore/replay/failure-record.ts'
+import { type FailureRecord, isShrunkPlan } from '../../explore/replay/failure-record.ts'
 import { restrictToFailure } from '../../explore/replay/replay.ts'
 import { formatRunName } from '../../explore/run-name.ts'
 import { measurePlan, type PlanSize } from '../../explore/shrink/plan-size.ts'
 import { createRunCache } from '../../explore/shrink/run-cache.ts'
+import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
+import { type LocatedSteps, locateSteps, type MethodOptions } from '../debugger/step-methods.ts'
 import { explainWithinBudget } from '../reports/budgeted-explanation.ts'
-import { defineScenarioWorker } from '../threads/thread-task.ts'
+import { defineScenarioWorker, type ThreadTask } from '../threads/thread-task.ts'
 import { watchdogLayout } from '../threads/watchdog.ts'
 import type { RunReference } from './replay-worker.ts'
 
-export interface ExplainTask extends RunReference {
+export interface ExplainTask extends RunReference, MethodOptions {
   /** The property to explain; `null` selects the first one violated. */
   readonly property: string | null
   /** Other seeds known to fail. If empty, the worker searches for some. */
@@ -53,10 +56,10 @@ interface NoViolation {
   readonly undecidedReason: string | undefined
 }
 
-export type ExplainResult = Explanation | NoViolation
+export type ExplainResult = (Explanation & Pick<LocatedSteps, 'stop'>) | NoViolation
 
 /** Shrinks and explains a failure. */
-export default defineScenarioWorker<ExplainTask, ExplainResult>((scenario, task) => {
+export function explainRun(scenario: Scenario, task: ExplainTask & ThreadTask): ExplainResult {
   const { file, seed, also, alone, budget, vitals, port } = task
   const found =
     task.failure &&
@@ -108,7 +111,8 @@ export default defineScenarioWorker<ExplainTask, ExplainResult>((scenario, task)
     )
   // A plan with its own `network` is already shrunk, so the user wants exactly this failure.
   const isAlone = alone || plan.network !== undefined
-  return explainWithinBudget(scenario, plan, property, {
+  const explanation = explainWithinBudget(scenario, plan, property, {
+    isShrunk: budget === undefined && task.failure !== null && isShrunkPlan(task.failure, plan),
     budget,
     cache,
     vitals,
@@ -120,4 +124,14 @@ export default defineScenarioWorker<ExplainTask, ExplainResult>((scenario, task)
       report(latest)
     },
   })
-})
+  const { overview } = explanation
+  const { steps, stop } = locateSteps(
+    restrictToProperty(scenario, property),
+    explanation.plan,
+    overview.steps,
+    task,
+  )
+  return { ...explanation, overview: { ...overview, steps }, ...(stop && { stop }) }
+}
+
+export default defineScenarioWorker(explainRun)

@@ -8,6 +8,7 @@ import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { runSimulation, Simulation } from '../../simulator/simulation/simulation.ts'
 import { formatTranscript } from '../../simulator/trace/transcript.ts'
+import { runForDebugger } from '../debugger/muting.ts'
 import { type ExportTarget, writeExport } from '../reports/export-file.ts'
 import { type RunSummary, toRunSummary } from '../threads/run-summary.ts'
 import { defineScenarioWorker, type ScenarioTask, type ThreadTask } from '../threads/thread-task.ts'
@@ -66,6 +67,7 @@ export async function replayRun(
   const plan = failure?.plan ?? task.explicitPlan ?? planOf(scenario, seed!)
   // The `vitals` option receives the watchdog's progress counters.
   const options = { plan, record: true, vitals }
+  runForDebugger(checkedScenario, plan)
   const simulation = until === null ? null : new Simulation(checkedScenario, options)
   if (simulation !== null) runTo(simulation, until!)
   // Serializing drops a state's functions, which cannot be posted to another thread.

@@ -36,13 +36,22 @@ export function publishActivity(target: Int32Array): Int32Array {
   return previous
 }
 
+type Wrapper = <Result>(body: () => Result) => Result
+
+let wrapper: Wrapper | null = null
+
+/** From now on, runs each activity with user code through `next`, which can mute a debugger. */
+export function wrapActivities(next: Wrapper | null): void {
+  wrapper = next
+}
+
 /** Runs `body` as the given activity, and then returns to the previous one. */
 export function runAsActivity<Result>(activity: Activity, body: () => Result): Result {
   const previous = published[activityIndex]!
   published[activityIndex] = activity
   reportProgress()
   try {
-    return body()
+    return wrapper === null || activity === activities.internal ? body() : wrapper(body)
   } finally {
     published[activityIndex] = previous
     reportProgress()

@@ -41,6 +41,8 @@ export interface Interceptor {
    * triggers and scripts.
    */
   isSuppressing?(): boolean
+  /** @internal Like `handle`, for the start of a node. */
+  boot?(instance: NodeInstance, proceed: () => void): void
   /** @internal Called just before a handler runs, with `ctx` ready for it, and before a crash. */
   beforeStep?(instance: NodeInstance, input: StepInput): void
   /** @internal Called from within a generator, when it begins to wait. */
@@ -75,6 +77,11 @@ export class InterceptedEnvironment extends SimulatedEnvironment {
 
 /** A node instance of an {@link InterceptedEnvironment}. */
 export class InterceptedInstance extends NodeInstance {
+  override boot(): void {
+    if (this.interceptor.boot) this.interceptor.boot(this, () => super.boot())
+    else super.boot()
+  }
+
   override deliver(from: number, type: NumberedType, message: AnyMessage, call: number): boolean {
     let isHandled = false
     this.intercept(

@@ -1,12 +1,17 @@
 import { createFailureSource } from '../../corpus/host.ts'
 import { createReplayArgument } from '../../corpus/replay-argument.ts'
 import { UnshrunkFailure } from '../../corpus/unshrunk-failure.ts'
-import { formatAssertionSteps } from '../../explore/explain/explain-assertion.ts'
+import { summarizeAssertion } from '../../explore/explain/explain-assertion.ts'
 import { formatScript } from '../../explore/explain/script.ts'
+import {
+  type FailureSummary,
+  formatSummaryBody,
+} from '../../explore/explain/summary/summary-text.ts'
 import { type FailureRecord, failureFormat } from '../../explore/replay/failure-record.ts'
 import { fitsScenario } from '../../explore/replay/original-plan.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
+import { locateSteps } from '../../runner/debugger/step-methods.ts'
 import { createSourceLocator } from '../../runner/loader/function-locations.ts'
 import { getErrorMessage } from '../../simulator/kernel/errors.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
@@ -18,6 +23,7 @@ import { selectSavedFailures } from '../corpus-selection.ts'
 import type { SavedFile } from '../explained-failure.ts'
 import { formatReplayCommand, placeholderFileName, savedNote } from '../explained-failure.ts'
 import { announceFailure } from '../shrinking-progress.ts'
+import { formatStepNote, readRequestedStep } from '../step-debugging.ts'
 import { type CheckContext, findFailure, type PlanResults } from './plan-runs.ts'
 import { describeOutdatedOperations } from './search-scope.ts'
 
@@ -64,7 +70,6 @@ function addCause(record: FailureRecord, cause: unknown): FailureRecord {
 /** @throws Error if a plan that was saved for an `assert` function fails the current one. */
 export function replayAssertionFailures(context: CheckContext): void {
   const { scenario, location, options } = context
-  if (options.corpus === false) return
   const { saved } = selectSavedFailures(scenario, location, options.corpus)
   for (const { path, failure, isCertain } of saved) {
     if (!failure.failsAssertion || contradictsFixedParameters(scenario, failure.plan)) continue
@@ -98,13 +103,18 @@ function createAssertionError(
 ): Error {
   const target =
     saved?.path ?? createReplayArgument(encodeToken({ ...record, failsAssertion: true }))
+  const summary = summarize(scenario, record.plan, cause)
+  const located = locateSteps(scenario, record.plan, summary?.steps ?? [], {
+    step: readRequestedStep(),
+  })
   const text = [
     [
       `✗ The assertion fails: ${getErrorMessage(cause)}`,
-      ...listSteps(scenario, record.plan, cause),
+      ...(summary ? formatSummaryBody(summary) : []),
     ].join('\n'),
     found,
     ['The script:', ...formatScript(scenario, record.plan).map((line) => `  ${line}`)].join('\n'),
+    formatStepNote(located, saved ? {} : { failure: { ...record, failsAssertion: true } }),
     ...(saved?.isNew ? [savedNote] : []),
     formatReplayCommand(
       file === null ? [target, placeholderFileName] : [target],
@@ -115,10 +125,10 @@ function createAssertionError(
   return new Error(text.join('\n\n'), { cause })
 }
 
-function listSteps(scenario: Scenario, plan: Plan, cause: unknown): string[] {
+function summarize(scenario: Scenario, plan: Plan, cause: unknown): FailureSummary | null {
   const locator = createSourceLocator()
   try {
-    return formatAssertionSteps(scenario, plan, cause, locator.locate)
+    return summarizeAssertion(scenario, plan, cause, locator.locate)
   } finally {
     locator.close()
   }

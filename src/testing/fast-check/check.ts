@@ -40,6 +40,7 @@ import type { ReplayedPlan } from '../saved-plans.ts'
 import { locateScenario } from '../scenario-file.ts'
 import { printCallCoverage, testSavedFailures } from '../scenario-test.ts'
 import { watchForStalls } from '../stall-notice.ts'
+import { muteUntilRequestedStep } from '../step-debugging.ts'
 import {
   announceAssertionFailure,
   explainAssertionFailure,
@@ -81,6 +82,7 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
   is.satisfying('a scenario', isScenario)(scenario, 'the first argument of check()')
   const { assert, file } = checkOptions(options, 'check()')
   watchForStalls()
+  muteUntilRequestedStep()
   const runs =
     options.runs ??
     checkRuns(fc.readConfigureGlobal().numRuns ?? defaultRuns, 'fc.configureGlobal({ numRuns })')
@@ -303,6 +305,7 @@ function findViolation(context: CheckContext, plan: Plan, found: string): Failin
     found,
     isDeclared: context.isDeclared,
     file: context.location.name,
+    isRandom: options.seed === undefined,
     // With custom plans or a custom assertion, failures from other plans would be irrelevant.
     ...(options.plan === undefined && typeof options.assert !== 'function' && { others: [] }),
   }

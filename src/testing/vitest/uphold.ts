@@ -10,12 +10,13 @@ import { describeSkippedFault } from '../../corpus/skipped-fault.ts'
 import { listRunDiagnostics } from '../../explore/batch-diagnostics.ts'
 import { listSeeds } from '../../explore/campaign.ts'
 import { RegressionSearch } from '../../explore/regression/regression-search.ts'
+import { isShrunkPlan } from '../../explore/replay/failure-record.ts'
 import { restrictToFailure } from '../../explore/replay/replay.ts'
 import { parseToken } from '../../explore/replay/token.ts'
 import { expandToken } from '../../explore/replay/token-original.ts'
 import { namesSearch } from '../../explore/run-name.ts'
 import { formatSeedCount } from '../../explore/unmet-expectations.ts'
-import { isDebugging } from '../../runner/threads/watchdog.ts'
+import { runForDebugger, whileMuted } from '../../runner/debugger/muting.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -123,12 +124,14 @@ export function toUphold(
     ? checkRun(this, received, property && findCounterpart(scenario, property), options)
     : saved === undefined
       ? checkScenario(this, scenario, property, options)
-      : checkSaved(
-          this,
-          scenario,
-          property,
-          token ? { failure: parseToken(token) } : { path: saved, failure: readFailure(saved) },
-          options,
+      : whileMuted(() =>
+          checkSaved(
+            this,
+            scenario,
+            property,
+            token ? { failure: parseToken(token) } : { path: saved, failure: readFailure(saved) },
+            options,
+          ),
         )
   return toMatcherResult(this, toUphold, expectation)
 }
@@ -220,10 +223,12 @@ function checkSaved(
       `Expected a saved run that violated '${property.name}', got one of '${failure.property}'.`,
     )
   const checked = named || state.isNot ? withOnlyProperty(scenario, property) : scenario
-  // `.not` is about the plan itself, and the runs of a search would hit the user's breakpoints.
-  const search = state.isNot || isDebugging() ? null : new RegressionSearch(checked)
+  // `.not` is about the plan itself.
+  const search = state.isNot ? null : new RegressionSearch(checked)
   const record = search && saved.path === undefined ? expandToken(scenario, failure) : failure
   const { finding, run, note, stale, skipped } = replaySavedFailure(checked, record, search)
+  // Otherwise the report has that run.
+  if (finding !== 'violated' || state.isNot) runForDebugger(checked, run.plan)
   if (finding === 'upheld') {
     const diagnostics = [...listRunDiagnostics(checked, run, checked !== scenario)]
     // This line stays in the suite after the fix, so a pass that leaves no doubt prints nothing.
@@ -244,13 +249,16 @@ function checkSaved(
       if (finding === 'undecided') return formatUndecided('The saved run')
       if (state.isNot)
         return `Expected the saved run to violate '${property.name}' still, but the property holds in it now.`
-      return explainInTest(state, options, {
-        scenario: checked,
-        plan: run.plan,
-        property: run.violations[0]!.property,
-        found: `It is a failure that was saved before.${note === null ? '' : ` ${note}`}`,
-        isDeclared: declaresProperty(scenario, property),
-      })
+      return whileMuted(() =>
+        explainInTest(state, options, {
+          keepsPlan: isShrunkPlan(failure, run.plan),
+          scenario: checked,
+          plan: run.plan,
+          property: run.violations[0]!.property,
+          found: `It is a failure that was saved before.${note === null ? '' : ` ${note}`}`,
+          isDeclared: declaresProperty(scenario, property),
+        }),
+      )
     },
   }
 }

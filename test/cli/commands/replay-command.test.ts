@@ -302,7 +302,7 @@ describe('lightcone explain', () => {
     expect(out).toContain('! fault#1: at 20 ms crash n2 for 1 ms\n')
     // The saved file's name replaces the token.
     expect(out).not.toContain('lc1_')
-    const [, path] = /To see it again:\n {2}npx lightcone replay (corpus\S+)/.exec(out)!
+    const [, path] = /To see it again.*:\n {2}npx lightcone replay (corpus\S+)/.exec(out)!
     expect((await command.run(['replay', path!])).out).toContain('balls are counted')
   })
 

@@ -1,0 +1,19 @@
+// Under a debugger, an inline test that replays a failure hits breakpoints in one run only. That run
+// comes last, because the earlier ones may still discover how the test's fakes behave.
+
+import { replayVariable } from '../corpus/inline-failure.ts'
+import type { FailureRecord } from '../explore/replay/failure-record.ts'
+import { endlessLoopErrorName } from '../programs/loop/continuation-counter.ts'
+import { muteBreakpoints } from '../runner/debugger/muting.ts'
+import { readRequestedStep } from '../testing/step-debugging.ts'
+import type { SimulatedOptions } from './simulated-options.ts'
+
+/** Returns a function that restores the previous setting. */
+export function muteIfReplaying({ replay }: SimulatedOptions): () => void {
+  return muteBreakpoints(Boolean(readRequestedStep() ?? replay ?? process.env[replayVariable]))
+}
+
+/** A muted run cannot end an endless loop of promises. */
+export function unmuteForEndlessLoop({ message }: FailureRecord): void {
+  if (message?.includes(endlessLoopErrorName)) muteBreakpoints(false)
+}

@@ -1,0 +1,49 @@
+import type { Explanation } from '../../explore/explain/explain.ts'
+import { createRecordFromExplanation } from '../../explore/replay/create-failure-record.ts'
+import { type LocatedSteps, locateSteps } from '../../runner/debugger/step-methods.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { formatStepHint, formatStepNote, readRequestedStep } from '../../testing/step-debugging.ts'
+import type { InlineScenario } from '../inline-scenario.ts'
+import { enableDebugger, isCoverageOn } from '../inspector.ts'
+import { jestFile } from '../jest/jest-state.ts'
+import type { FailureFiles } from '../saved/failure-files.ts'
+import { findClassScripts } from './class-scripts.ts'
+
+/** Names the methods of a report's steps, and stops a debugger at the requested one. */
+export function addMethods(
+  inline: InlineScenario,
+  scenario: Scenario,
+  { plan, overview: { steps } }: Explanation,
+  includesPrograms: boolean,
+): LocatedSteps {
+  const { incarnations, fakes } = inline.latestRun
+  const nodes = [...incarnations.values()].filter(({ name }) => !fakes.has(name))
+  const classScripts = findClassScripts(nodes.map(({ result }) => result?.value))
+  if (isCoverageOn()) enableDebugger()
+  return locateSteps(scenario, plan, steps, {
+    step: readRequestedStep(),
+    includesPrograms,
+    classScripts,
+  })
+}
+
+interface StepAdviceContext {
+  readonly files: FailureFiles
+  readonly explanation: Explanation
+  /** Whether the report has just said how to replay the failure. */
+  readonly hasReplayAdvice: boolean
+  /** Whether the test by itself would report these steps again, and no others. */
+  readonly isRepeatable: boolean
+}
+
+/** Returns the part of an inline test's report on stopping a debugger. */
+export function formatStepAdvice(located: LocatedSteps, context: StepAdviceContext): string {
+  const { files, explanation, hasReplayAdvice, isRepeatable } = context
+  if (hasReplayAdvice && files.testName !== undefined && readRequestedStep() === undefined)
+    return formatStepHint(located.steps, 'that command')
+  return formatStepNote(located, {
+    ...(jestFile && { test: { runner: 'jest', file: files.testFile, name: files.testName } }),
+    ...(!isRepeatable &&
+      files.hasTitle && { failure: createRecordFromExplanation(explanation, files.source) }),
+  })
+}

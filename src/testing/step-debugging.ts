@@ -1,0 +1,95 @@
+// Stops a debugger at the step that the environment names, for the report of any kind of test.
+
+import { basename } from 'node:path'
+import {
+  formatWithVariables,
+  listRunnerArguments,
+  replayVariable,
+  stepVariable,
+} from '../corpus/inline-failure.ts'
+import { formatPath, projectFolder } from '../corpus/project.ts'
+import { writeReplayFile } from '../corpus/replay-argument.ts'
+import { packageRunner } from '../corpus/shell-command.ts'
+import type { SummaryStep } from '../explore/explain/summary/row.ts'
+import type { FailureRecord } from '../explore/replay/failure-record.ts'
+import { encodeToken } from '../explore/replay/token.ts'
+import { muteBreakpoints } from '../runner/debugger/muting.ts'
+import type { LocatedSteps } from '../runner/debugger/step-methods.ts'
+import { describeStop, parseStepNumber, suggestStep } from '../runner/debugger/step-request.ts'
+import { isDebugging } from '../runner/threads/watchdog.ts'
+
+interface CurrentTest {
+  readonly runner: 'vitest' | 'jest'
+  readonly file: string
+  readonly name: string | undefined
+}
+
+interface CommandOptions {
+  /** The default is vitest's current test, or else the script that is running. */
+  readonly test?: CurrentTest | undefined
+  /** The shrunk failure, if the test by itself might report other steps next time. */
+  readonly failure?: FailureRecord | undefined
+}
+
+/** @throws UsageError if the variable is set to anything but the number of a step. */
+export function readRequestedStep(): number | undefined {
+  const text = process.env[stepVariable]
+  return text ? parseStepNumber(text, stepVariable) : undefined
+}
+
+/** If a step is requested, keeps all runs but the one of that step from hitting breakpoints. */
+export function muteUntilRequestedStep(): void {
+  if (readRequestedStep() !== undefined) muteBreakpoints()
+}
+
+/** Turns off vitest's timeout for the tests that are declared from now on, if a replay may pause. */
+export function liftTimeoutForDebugger(): void {
+  if (isDebugging() && (process.env[stepVariable] || process.env[replayVariable]))
+    Reflect.get(globalThis, '__vitest_index__')?.vi.setConfig({ testTimeout: 0 })
+}
+
+/** Says how to request a step, or else what has become of the request. */
+export function formatStepNote(located: LocatedSteps, options: CommandOptions = {}): string {
+  const { test = findVitestTest(), failure } = options
+  const requested = readRequestedStep()
+  const given = process.env[replayVariable]
+  if (requested === undefined && given) return formatStepHint(located.steps, 'your command')
+  const number = requested ?? suggestStep(located.steps)
+  const replay = given || (failure && writeShrunkFailure(failure))
+  const variables = { [stepVariable]: `${number}`, ...(replay && { [replayVariable]: replay }) }
+  return requested === undefined
+    ? `To debug a step: ${formatWithVariables(variables, listTestCommand(test))}`
+    : describeStop(number, located, formatWithVariables(variables, listAttachCommand(test)))
+}
+
+/** @param command Names a command that the reader already has. */
+export function formatStepHint(steps: readonly SummaryStep[], command: string): string {
+  return `To debug a step, put its number before ${command}: ${stepVariable}=${suggestStep(steps)}`
+}
+
+function writeShrunkFailure(failure: FailureRecord): string {
+  const record = { ...failure, isShrunk: true } as const
+  return writeReplayFile(encodeToken(record), projectFolder(), () => record)
+}
+
+function findVitestTest(): CurrentTest | undefined {
+  const { filepath, current } = Object(Reflect.get(globalThis, '__vitest_worker__'))
+  const name = current?.type === 'test' && !current.concurrent ? current.name : undefined
+  return filepath && { runner: 'vitest', file: filepath, name }
+}
+
+function listTestCommand(test: CurrentTest | undefined): string[] {
+  if (test)
+    return [packageRunner, ...listRunnerArguments(test.runner, basename(test.file), test.name)]
+  const [, script, ...args] = process.argv
+  return ['node', ...process.execArgv, ...(script ? [formatPath(script)] : []), ...args]
+}
+
+function listAttachCommand(test: CurrentTest | undefined): string[] {
+  const command = listTestCommand(test)
+  if (test?.runner === 'vitest') return [...command, '--inspect-brk', '--no-file-parallelism']
+  const args = test
+    ? ['node_modules/jest/bin/jest.js', ...command.slice(2), '--runInBand']
+    : command.slice(1)
+  return ['node', '--inspect-wait', ...args]
+}

@@ -1,0 +1,66 @@
+import { resolve } from 'node:path'
+import { runInThisContext } from 'node:vm'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { MethodFinder } from '../../../src/runner/debugger/method-finder.ts'
+import { runAsObserver } from '../../../src/simulator/kernel/observation.ts'
+
+const prelude = `const state = {}
+function onVote(m) { state.vote = m; log(m, 1) }
+function log(m, level) { state.last = m; return m }
+const table = { vote: onVote }
+const middleware = (m, next) => { log(m, 1); next() };`
+
+/** The listener of a message, and the text at which its step begins. */
+const cases = [
+  ['(m) => onVote(m)', 'state.vote'],
+  ['(m) => { if (state.isDown) return; log(m, 1); onVote(m) }', 'state.vote'],
+  ['(m) => { if (!state.isDown) void onVote(m) }', 'state.vote'],
+  ['function receive(m) { onVote(m) }', 'state.vote'],
+  [
+    "function receive(m) { log(m, 1); switch (m.type) { case 'vote': onVote(m); break } }",
+    'state.vote',
+  ],
+  [
+    "function receive(m) { if (m.type === 'a') log(m); else if (m.type === 'vote') onVote(m) }",
+    'state.vote',
+  ],
+  [
+    "function receive(m) { if (m.type === 'a') return log(m); if (m.type === 'vote') return onVote(m) }",
+    'state.vote',
+  ],
+  ['function receive(m) { table[m.type](log(m, 1)) }', 'state.vote'],
+  ['function receive(m) { const handler = table[m.type]; if (handler) handler(m) }', 'state.vote'],
+  ['function receive(m) { (table[m.type] ?? log).call(this, m) }', 'state.vote'],
+  [
+    "function receive(m, _, Vote = 'vote') { if (m.type === Vote) onVote(m); else log(m) }",
+    'state.vote',
+  ],
+  ['(m) => middleware(m, () => onVote(m))', 'state.vote'],
+  ['(m, observe) => [() => observe(log), onVote].forEach((step) => step(m))', 'state.vote'],
+  ["(m) => { switch (m.type) { case 'vote': state.count = 1; log(m, 1) } }", 'state.count'],
+  ["(m) => { switch (m.type) { case 'vote': Object.keys(m) } log(m, 1) }", 'Object.keys'],
+  ["function onPing(m) { log({ type: 'pong' }) }", 'log({'],
+  ['function onReply(m) { state.count = 1; table[m.type](m) }', 'state.count'],
+  ['function tick() { switch (state.role) { default: log(1) } }', 'switch'],
+  ['function flush() { for (const item of []) log(item) }', '[]'],
+  ["function größe() { 'ü→😀'; state.count = 1 }", 'state.count'],
+].map(([listener, expected], index) => {
+  const source = `(() => { ${prelude}\nreturn ${listener} })()`
+  const run = runInThisContext(source, { filename: resolve(`listener-${index}.js`) })
+  return { listener, expected: expected!, source, run }
+})
+
+describe('the method of an event', { tags: 'slow' }, () => {
+  let finder: MethodFinder
+  beforeAll(() => {
+    finder = new MethodFinder((path) => path.includes('listener-'))
+  })
+  afterAll(() => finder.close())
+
+  it.each(cases)('of $listener begins at $expected', ({ source, run, expected }) => {
+    finder.beginEvent()
+    run({ type: 'vote' }, runAsObserver)
+    const { offset } = finder.endEvent()!
+    expect(source.slice(offset, offset + expected.length)).toBe(expected)
+  })
+})
