@@ -216,7 +216,7 @@ function createError(
     formatStepAdvice(located, {
       files,
       explanation,
-      hasReplayAdvice: replayAdvice.length > 0,
+      replayAdvice,
       isRepeatable: budget === undefined && failure.failingTrials === undefined,
     }),
     linkToViewer(scenario, { ...explanation, overview: summaryData }, recording, {

@@ -1,3 +1,4 @@
+import { replayVariable } from '../../corpus/inline-failure.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { createRecordFromExplanation } from '../../explore/replay/create-failure-record.ts'
 import { type LocatedSteps, locateSteps } from '../../runner/debugger/step-methods.ts'
@@ -30,16 +31,18 @@ export function addMethods(
 interface StepAdviceContext {
   readonly files: FailureFiles
   readonly explanation: Explanation
-  /** Whether the report has just said how to replay the failure. */
-  readonly hasReplayAdvice: boolean
+  /** The preceding lines of the report. */
+  readonly replayAdvice: readonly string[]
   /** Whether the test by itself would report these steps again, and no others. */
   readonly isRepeatable: boolean
 }
 
 /** Returns the part of an inline test's report on stopping a debugger. */
 export function formatStepAdvice(located: LocatedSteps, context: StepAdviceContext): string {
-  const { files, explanation, hasReplayAdvice, isRepeatable } = context
-  if (hasReplayAdvice && files.testName !== undefined && readRequestedStep() === undefined)
+  const { files, explanation, replayAdvice, isRepeatable } = context
+  const followsCommand =
+    files.testName !== undefined && replayAdvice.at(-1)?.includes(replayVariable)
+  if (followsCommand && readRequestedStep() === undefined)
     return formatStepHint(located.steps, 'that command')
   return formatStepNote(located, {
     ...(jestFile && { test: { runner: 'jest', file: files.testFile, name: files.testName } }),

@@ -10,13 +10,17 @@ import { activeSimulation, Simulation } from '../../simulator/simulation/simulat
 import { isDebugging } from '../threads/watchdog.ts'
 import { DebugSession } from './debug-session.ts'
 
+type Trampoline = (work: () => void) => void
+
 /** Whether only `withBreakpoints` lets a simulation hit breakpoints. */
 export let isMuted = false
 /** Whether a condition is being evaluated. V8 postpones any termination until it has returned. */
 export let isInBreakpointCondition = false
 
 let debuggedSimulation: Simulation | undefined
+/** Retained, because its breakpoint ends with it. */
 let session: DebugSession | undefined
+let callInCondition: Trampoline | undefined
 
 /** Has no effect without a debugger. Returns a function that restores the previous setting. */
 export function muteBreakpoints(shouldMute = true): () => void {
@@ -55,11 +59,7 @@ export function runForDebugger(scenario: Scenario, plan: Plan): void {
 /** Each condition is a script that the user's debugger receives, so many runs should share one. */
 export function runMuted<Result>(body: () => Result): Result {
   if (!isMuted || isInBreakpointCondition) return body()
-  if (session === undefined) {
-    session = new DebugSession()
-    // The URL keeps the condition's frame from counting as the user's in stack traces.
-    session.watchCalls(callInCondition, 'work()\n//# sourceURL=node:lightcone')
-  }
+  callInCondition ??= createTrampoline()
   // V8 evaluates no condition while the user's debugger is paused.
   let finish = body
   callInCondition(() => {
@@ -81,5 +81,12 @@ function runActivity<Result>(body: () => Result): Result {
   return activeSimulation === debuggedSimulation ? body() : runMuted(body)
 }
 
-/** Its breakpoint calls the argument. A bundler would drop the calls of an empty function literal. */
-const callInCondition = new Function('work', '') as (work: () => void) => void
+/** Returns a function whose breakpoint calls its argument. */
+function createTrampoline(): Trampoline {
+  // A bundler would drop the parameter and the calls of an empty function literal.
+  const trampoline = new Function('work', '') as Trampoline
+  session = new DebugSession()
+  // The URL keeps the condition's frame from counting as the user's in stack traces.
+  session.watchCalls(trampoline, 'work()\n//# sourceURL=node:lightcone')
+  return trampoline
+}

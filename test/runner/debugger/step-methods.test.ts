@@ -3,12 +3,16 @@
 import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { cases } from '../../cases.ts'
 import { DebuggedProject } from './debugged-project.ts'
 import { projectFiles } from './project-files.ts'
 
 const inVitest = (name: string) => `npx vitest run all.test.ts -t "${name}"`
 const inScript = (body: string) => `node --import ./typescript.mjs script.mjs ${body}`
 const secondDeposit = /(?:gets|calls).*amount"?: ?2/
+
+/** Each row starts two processes. */
+const sample = <Row>(rows: Row[], count: number) => rows.slice(0, cases(rows.length, count))
 
 function listSteps(output: string): string[] {
   return [...new Set(output.match(/^[ !]+\d+\. +[\d.]+ m?s {2}.*/gm))]
@@ -60,20 +64,25 @@ describe('a debugger', { tags: ['slow', 'posix'] }, () => {
       .filter((path) => path.endsWith('.json'))
       .map((path) => `${path} ${project.read(path)}`)
 
-  it.each([
-    [inVitest('simulated class'), 'account.ts'],
-    [inVitest('simulated program'), 'server.ts'],
-    [inVitest('simulated handlers'), 'handlers.ts'],
-    [inVitest('toUphold handlers'), 'handlers.ts'],
-    [inVitest('toUphold programs'), 'server.ts'],
-    [inVitest('check handlers'), 'handlers.ts'],
-    [inVitest('check assert'), 'handlers.ts'],
-    [inScript('withClass'), 'account.ts'],
-    [inScript('withProgram'), 'server.ts'],
-    [inScript('withHandlers'), 'handlers.ts'],
-    ['npx lightcone explain handlers.ts --seed 1', 'handlers.ts'],
-    ['npx lightcone explain programs.ts --seed 1', 'server.ts'],
-  ])('stops once at a step, and in one run at its own statements: %s', async (command, file) => {
+  it.each(
+    sample<[string, string]>(
+      [
+        [inVitest('simulated class'), 'account.ts'],
+        [inVitest('simulated program'), 'server.ts'],
+        [inVitest('simulated handlers'), 'handlers.ts'],
+        [inVitest('toUphold handlers'), 'handlers.ts'],
+        [inVitest('toUphold programs'), 'server.ts'],
+        [inVitest('check handlers'), 'handlers.ts'],
+        [inScript('withClass'), 'account.ts'],
+        ['npx lightcone explain handlers.ts --seed 1', 'handlers.ts'],
+        ['npx lightcone explain programs.ts --seed 1', 'server.ts'],
+        [inVitest('check assert'), 'handlers.ts'],
+        [inScript('withProgram'), 'server.ts'],
+        [inScript('withHandlers'), 'handlers.ts'],
+      ],
+      9,
+    ),
+  )('stops once at a step, and in one run at its own statements: %s', async (command, file) => {
     const { output } = await project.paste(command)
     const saved = readSavedFailures()
     const request = findStepCommand(output, findStep(output, secondDeposit))
@@ -109,11 +118,16 @@ describe('a debugger', { tags: ['slow', 'posix'] }, () => {
     expect((await project.paste(request, { expression: 'amount' })).pauses).toEqual([pause])
   })
 
-  it.each([
-    `LIGHTCONE_STEP=2 ${inVitest('simulated class')}`,
-    `LIGHTCONE_STEP=2 ${inScript('withClass')}`,
-    'npx lightcone explain handlers.ts --seed 1 --step 2',
-  ])('attaches by the printed command, and can step on: %s', async (command) => {
+  it.each(
+    sample(
+      [
+        'npx lightcone explain handlers.ts --seed 1 --step 2',
+        `LIGHTCONE_STEP=2 ${inVitest('simulated class')}`,
+        `LIGHTCONE_STEP=2 ${inScript('withClass')}`,
+      ],
+      1,
+    ),
+  )('attaches by the printed command, and can step on: %s', async (command) => {
     const { output } = await project.paste(command)
     const [, attach] = /chrome:\/\/inspect:\n +(.*)/.exec(output)!
     const { pauses } = await project.paste(attach!, { stepCount: 1 })
