@@ -1,6 +1,6 @@
 // Compares the reset that reuses files with the full copy, to which it falls back.
 
-import { lstatSync, mkdirSync, writeFileSync } from 'node:fs'
+import { appendFileSync, lstatSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { crash, deploy, ms, seconds, wipe } from 'lightcone'
 import { postgres } from 'lightcone/databases'
@@ -140,9 +140,14 @@ it('generated statements and crashes give the same runs as on full copies', asyn
   expect([reusing.reusesFiles(), copying.reusesFiles()]).toEqual([true, false])
 })
 
-it('an error in the middle of a reset leads to full copies', async () => {
+it('a reset notices a new size without a new time, and an error leads to full copies', async () => {
   const server = await startServer()
   const before = await runGeneratedStatements(server, 2)
+  const path = `${server.folder}/data/${runFolder}/PG_VERSION`
+  const { atime, mtime } = lstatSync(path)
+  appendFileSync(path, '\n')
+  utimesSync(path, atime, mtime)
+  await runGeneratedStatements(server, 1)
   expect(server.reusesFiles()).toBe(true)
   mkdirSync(`${server.folder}/data/${runFolder}/not-a-file`)
   expect(await runGeneratedStatements(server, 2)).toEqual(before)
