@@ -64,17 +64,38 @@ export function listCapturedVariables(
   scopeKinds = /^(?:Block|Closure|Catch)/,
 ): Entry[] {
   const names = new Set(Function.prototype.toString.call(task).match(/(?<![\w$]|[^.]\.)[\w$]+/g))
-  return inspect(task, (id) => {
-    const scopes = findInternalProperty(id, '[[Scopes]]')
-    const variables = (scopes === undefined ? [] : getProperties(scopes.objectId!).result)
-      .filter(({ value }) => scopeKinds.test(value?.description ?? ''))
-      .flatMap(({ value }, depth) =>
-        getProperties(value!.objectId!).result.filter(
-          ({ name }) => names.delete(name) || (includesSiblings && depth === 0),
-        ),
-      )
-    return listEntries(id, variables)
-  })
+  return inspect(task, (id) =>
+    listScopes(id)
+      .filter(({ description }) => scopeKinds.test(description))
+      .flatMap((scope, depth) =>
+        Object.getOwnPropertyNames(scope.object)
+          .filter((name) => names.delete(name) || (includesSiblings && depth === 0))
+          .map((name): Entry => [name, readVariable(scope, name)]),
+      ),
+  )
+}
+
+/** An element of V8's `[[Scopes]]`. Its object has a copy of each variable. */
+interface Scope {
+  readonly description: string
+  readonly object: Readonly<Record<string, unknown>>
+}
+
+/** Fetches the list itself, because the inspector is slow to describe every variable. */
+function listScopes(functionId: string): Scope[] {
+  const value = findInternalProperty(functionId, '[[Scopes]]')
+  if (value === undefined) return []
+  const [, scopes] = listEntries(functionId, [{ name: 'scopes', value }])[0]!
+  return Array.from(scopes as ArrayLike<Scope>)
+}
+
+function readVariable({ object }: Scope, name: string): unknown {
+  try {
+    return object[name]
+  } catch {
+    // The variable has not been initialized yet.
+    return undefined
+  }
 }
 
 /** Lists the target and the handler of a proxy, and runs none of its traps. */

@@ -47,3 +47,12 @@ it('lists only the variables that a function uses', () => {
     entry: { id: 1 },
   })
 })
+
+it('a captured variable is undefined until it is initialized', () => {
+  const early = 1n
+  const read = () => [early, late]
+  const listVariables = () => Object.fromEntries(listCapturedVariables(read))
+  expect(listVariables()).toEqual({ early, late: undefined })
+  const late = {}
+  expect(listVariables().late).toBe(late)
+})
