@@ -39,6 +39,7 @@ const listStatements = (table: string, n: number) => [
   `alter type mood add value 'level ${n}'`,
   `grant select on ${table} to tenant; create role visitor`,
   `alter database app set work_mem = '${n}MB'`,
+  'alter database app set tablespace other',
   `select lo_from_bytea(${n}, 'data')`,
   `vacuum analyze ${table}`,
   `vacuum full ${table}`,
@@ -110,6 +111,8 @@ async function runGeneratedStatements({ db }, seeds: number) {
   const runs = await simulated(options, async (sim) => {
     sim.node('db', db)
     expect(db.query(differingFilesSql)).toEqual([])
+    const sizes = `select distinct pg_database_size(name) from unnest('{app,lightcone_setup}'::name[]) name`
+    expect(db.query(sizes)).toHaveLength(1)
     const state = await readState()
     firstState ??= state
     expect(state).toEqual(firstState)
