@@ -13,7 +13,7 @@ export function describeUntestedCalls(calls: readonly string[]): Diagnostic[] {
   const distinct = [...new Set(calls)]
   const names =
     distinct.length > namedCallsMax ? [...distinct.slice(0, namedCallsMax), '…'] : distinct
-  const message = `the budget left ${pluralize(calls.length, 'call')} of the workload without a fault (${names.join(', ')}). Raise seeds, or split the test.`
+  const message = `the budget left ${pluralize(calls.length, 'call')} of the workload without a fault (${names.join(', ')}). Raise seeds (or the time limit, if there is one), or split the test.`
   return [{ code: 'not-exercised', subject: 'calls', message }]
 }
 
