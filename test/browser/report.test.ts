@@ -152,7 +152,7 @@ test('the original run opens at the violation, and its light cones exclude concu
 test('a shrunk failure shows its causal trace, with each line linking to its event', async () => {
   const args = ['explain', 'raft/bugs/forgets-its-vote', '--seed', '1', '--budget', '60s']
   const { page, problems } = await openReport(browser, command, args)
-  expect(await page.locator('.steps .fault .badge').count()).toBeGreaterThan(0)
+  expect(await page.locator('.steps [data-reasons~=fault] .badge').count()).toBeGreaterThan(0)
   await page.getByRole('tab', { name: 'Why' }).click()
   const lines = page.locator('.explanation .story').getByRole('button')
   expect(await lines.count()).toBeGreaterThan(3)

@@ -1,36 +1,22 @@
-import { execFileSync } from 'node:child_process'
-import { join } from 'node:path'
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { BuiltCommand } from '../cli/built-command.ts'
+import { builtPackage } from '../cli/built-package.ts'
+import { writePageOfTest } from '../runner/reports/page-data.ts'
 import { findSeriousIssues } from './accessibility.ts'
 import { openChromium } from './page.ts'
 
 let browser: Browser
-let command: BuiltCommand
 beforeAll(async () => {
-  command = new BuiltCommand()
-  command.link('node_modules/lightcone', join(command.main, '../../..'))
+  builtPackage()
   browser = await openChromium()
 })
 afterAll(async () => {
-  command.remove()
   await browser.close()
 })
 
 /** Runs a failing inline test, and opens the page that it links to. */
-async function openTestPage(imports: string, body: string) {
-  command.write(
-    'failing.mjs',
-    `import assert from 'node:assert'
-    import { seconds } from 'lightcone'
-    import { simulated } from 'lightcone/inline'
-    ${imports}
-    await simulated({ seeds: 1, corpus: false, until: seconds(20_000) }, async (sim) => {
-      ${body}
-    }).catch(({ message }) => console.log(message))`,
-  )
-  const out = String(execFileSync(process.execPath, ['failing.mjs'], { cwd: command.folder }))
+async function openTestPage(...failing: Parameters<typeof writePageOfTest>) {
+  const { out, url } = writePageOfTest(...failing)
   const page = await browser.newPage({ offline: true, viewport: { width: 1366, height: 768 } })
   const errors: Error[] = []
   page.on('pageerror', (error) => errors.push(error))
@@ -38,15 +24,13 @@ async function openTestPage(imports: string, body: string) {
     await page.close()
     expect(errors).toEqual([])
   })
-  await page.goto(/file:\S+\.html/.exec(out)![0])
+  await page.goto(url)
   await page.waitForSelector('h1')
   return { page, out, read: (selector: string) => page.locator(selector).textContent() }
 }
 
 test("a class's step has its number and words from the text, its method, fields and logs", async () => {
-  command.write(
-    'lib/tally.mjs',
-    `export class Tally {
+  const source = `export class Tally {
       term = 0
       #votes = 0
       receive(message) {
@@ -59,8 +43,7 @@ test("a class's step has its number and words from the text, its method, fields 
       onVote() {
         console.log('counts vote', ++this.#votes)
       }
-    }`,
-  )
+    }`
   const { page, out, read } = await openTestPage(
     "import { Tally } from './lib/tally.mjs'",
     `sim.node('a', (node) => {
@@ -76,11 +59,13 @@ test("a class's step has its number and words from the text, its method, fields 
     })
     await sim.sleep(seconds(5))
     assert.fail()`,
+    { 'lib/tally.mjs': source },
   )
   const [, number, head] = /(\d+)\. .*(a gets vote from b)/.exec(out)!
   await page.locator('.step-head', { hasText: head }).click()
   expect(await read('[aria-current] .step-number')).toBe(number)
   expect(await read('[aria-current] .log-line')).toContain('counts vote 1')
+  expect(await read('.source mark')).toMatch(/onVote\(\) \{|counts vote/)
   expect(await read('.step-fields .here')).toContain('term 3')
   expect(await read('.step-fields .changed')).toBe('#votes 0 1')
   expect(await findSeriousIssues(page)).toEqual([])
@@ -125,16 +110,16 @@ test("the summary has a fake's changes, the counts of folded calls, and room for
 })
 
 test("a program's trace has one font, and the words of the steps in every panel", async () => {
-  command.write(
-    'notes.mjs',
-    `import { readFile } from 'node:fs/promises'
+  const source = `import { readFile } from 'node:fs/promises'
     import { createServer } from 'node:http'
-    createServer(async (_, response) => response.end(await readFile('notes.txt'))).listen(80)`,
-  )
+    createServer(async (_, response) => response.end(await readFile('notes.txt'))).listen(80)`
   const { page, read } = await openTestPage(
     "import { program } from 'lightcone/host'",
     `sim.node('app', program('./notes.mjs', { files: { 'notes.txt': 'milk' } }))
-    assert.equal(await (await fetch('http://app/eggs')).text(), 'eggs')`,
+    for (const title of ['milk', 'eggs'])
+      await fetch('http://app', { method: 'POST', body: JSON.stringify({ title }) })
+    assert.deepEqual([await (await fetch('http://app')).text()], ['milk', 'eggs'])`,
+    { 'notes.mjs': source },
   )
   await page.getByRole('button', { name: 'Show in the trace' }).click()
   expect(await page.locator('.steps [data-reasons~=value]').count()).toBeGreaterThan(0)

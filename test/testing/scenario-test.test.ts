@@ -451,7 +451,7 @@ describe('the front ends', { tags: 'slow' }, () => {
 
   it("give the viewer the source of a program's steps", () => {
     const [, url] = /Trace viewer: (\S+)/.exec(findPrinted('the steps of an inline program')!)!
-    expect(readFileSync(new URL(url!), 'utf8')).toMatch(/"flag\.program\.ts:2":\{"line":2,/)
+    expect(readFileSync(new URL(url!), 'utf8')).toMatch(/"flag\.program\.ts":\{"1":".*","2":"/)
   })
 
   it('print the calls that a pass of check covered', () => {

@@ -10,10 +10,19 @@ export function SourcePane({ locations }: { locations: readonly string[] }): JSX
   const code = useRef<HTMLPreElement>(null)
   const [chosen, choose] = useState<string>()
   const failedAt = failure?.overview.source
-  const choices = [...new Set([...locations, failedAt ?? ''])].filter((choice) => {
-    const { file, line } = splitLocation(choice)
-    return failure?.sources[file]?.[line] !== undefined
-  })
+  // A step without code, such as a crash, falls back to the failure, or to the last code that ran.
+  const fallback =
+    locations.length === 0 ? failure?.overview.steps.findLast(({ source }) => source) : undefined
+  const formatChoice = (choice: string) => {
+    if (choice === failedAt) return `✗ ${choice}`
+    return fallback ? `step ${fallback.number}: ${choice}` : choice
+  }
+  const choices = [...new Set([...locations, failedAt ?? fallback?.source ?? ''])].filter(
+    (choice) => {
+      const { file, line } = splitLocation(choice)
+      return failure?.sources[file]?.[line] !== undefined
+    },
+  )
   const location = chosen ?? choices[0]
   useLayoutEffect(() => {
     const marked = code.current?.querySelector('mark')
@@ -39,7 +48,7 @@ export function SourcePane({ locations }: { locations: readonly string[] }): JSX
       <h2>
         {choices.map((choice) => (
           <Button key={choice} aria-pressed={choice === location} onClick={() => choose(choice)}>
-            {choice === failedAt ? `✗ ${choice}` : choice}
+            {formatChoice(choice)}
           </Button>
         ))}
       </h2>

@@ -1,25 +1,29 @@
-import { always, crash, defineNode, ms, planOf, scenario } from 'lightcone'
+import { always, defineNode, explain, ms, planOf, scenario } from 'lightcone'
 import { expect, it } from 'vitest'
+import { recordRun } from '../../../src/explore/recording/recording.ts'
+import { annotateRecording } from '../../../src/runner/reports/annotation-recorder.ts'
 import { serialize } from '../../../src/simulator/data/serialize.ts'
-import { explainFailure } from '../../../src/testing/explained-failure.ts'
 import { findRecordedState } from '../../../src/viewer/model/recorded-states.ts'
 import { assignLogs } from '../../../src/viewer/model/summary-steps.ts'
 import { Timeline } from '../../../src/viewer/model/timeline.ts'
-import { readLinkedPage, readPageOfTest } from './page-data.ts'
+import { readPageOfTest } from './page-data.ts'
 
-class Counter {
+const counterClass = `class Counter {
   #count = 0
   add() {
     console.log('count', ++this.#count)
   }
-}
+}`
 
-it("a page has each step's private fields, variables, saved values and logs", async () => {
-  const { failure, recording } = await readPageOfTest(async (sim) => {
-    sim.node('a', (node) => {
+it("a page has each step's private fields, variables, saved values and logs", {
+  tags: 'slow',
+}, () => {
+  const { failure, recording } = readPageOfTest(
+    counterClass,
+    `sim.node('a', (node) => {
       const counter = new Counter()
       let last = ''
-      node.onMessage<string>((word) => {
+      node.onMessage((word) => {
         node.save('previous', last)
         last = word
         counter.add()
@@ -29,8 +33,8 @@ it("a page has each step's private fields, variables, saved values and logs", as
     await sim.call('a', 'one')
     await sim.call('a', 'two')
     await sim.inject(crash('a'))
-    expect.fail()
-  })
+    assert.fail()`,
+  )
   const annotations = recording.annotations!
   const { steps } = failure.overview
   const indexes = ['"one"', '"two"', 'a crashes'].map((word) =>
@@ -66,17 +70,18 @@ it("the page of a scenario's test has the states of its handlers", () => {
   })
   const holds = [always('idle', clock, ([{ ticks }]) => ticks === 0)]
   const world = scenario({ title: 'A clock', nodes: { n1: clock() }, until: ms(5), holds })
-  const text = explainFailure({ scenario: world, plan: planOf(world, 1), property: 'idle' }).text()
-  const { failure, recording } = readLinkedPage(text)
-  const { event } = failure.overview.steps.at(-1)!
+  const explanation = explain(world, planOf(world, 1), 'idle')
+  const recording = annotateRecording(world, explanation, recordRun(world, explanation.plan))
+  const { event } = explanation.overview.steps.at(-1)!
   const states = [event - 1, event].map((at) => findRecordedState(recording.annotations!, 'n1', at))
   expect(states.map((each) => each!.state)).toEqual([{ ticks: 0 }, { ticks: 1 }])
 })
 
-it('a long run with a large state has bounded annotations', { tags: 'slow' }, async () => {
-  const { failure, recording } = await readPageOfTest(async (sim) => {
-    sim.node('a', () => {
-      const state = { entries: [] as string[], count: 0 }
+it('a long run with a large state has bounded annotations', { tags: 'slow' }, () => {
+  const { failure, recording } = readPageOfTest(
+    '',
+    `sim.node('a', () => {
+      const state = { entries: [], count: 0 }
       setInterval(() => {
         state.entries.push(String(state.count++).padEnd(1_000, '.'))
         console.log('tick')
@@ -84,8 +89,8 @@ it('a long run with a large state has bounded annotations', { tags: 'slow' }, as
       return state
     })
     await sim.sleep(ms(700))
-    expect.fail()
-  })
+    assert.fail()`,
+  )
   const annotations = recording.annotations!
   expect(serialize(annotations).length).toBeLessThan(700_000)
   expect(annotations.logs.length).toBeLessThan(600)

@@ -1,4 +1,3 @@
-import { createServer } from 'node:http'
 import { expect, it } from 'vitest'
 import { createWithoutCredentials } from '../../../src/runner/reports/page-credentials.ts'
 import { listChildren } from '../../../src/simulator/data/kind.ts'
@@ -14,8 +13,12 @@ function flatten(value: unknown): string {
 
 const hide = <Data>(data: Data) => createWithoutCredentials(() => data)
 
-it("a test's page has no credential in its fields, calls, traffic, logs, error or source", async () => {
+it("a test's page has no credential in its fields, calls, traffic, logs, error or source", {
+  tags: 'slow',
+}, () => {
   const values = ['field-4711', 'client-4711', 'task-4711', 'header-4711', 'saved-4711']
+  const preamble = `import { createServer } from 'node:http'
+  const values = ${JSON.stringify(values)}
   class Client {
     options = { token: values[1] }
     async connect() {}
@@ -26,24 +29,42 @@ it("a test's page has no credential in its fields, calls, traffic, logs, error o
     log() {
       console.log('starts with', this.#apiKey)
     }
-  }
-  const { html, failure, recording } = await readPageOfTest(async (sim) => {
-    const db = sim.fake('db', { async put(..._values: unknown[]) {} })
+  }`
+  const { html, failure, recording } = readPageOfTest(
+    preamble,
+    `const db = sim.fake('db', { async put() {} })
     sim.node('web', () => createServer((_, response) => response.end(values.join())).listen(80))
     const app = sim.node('app', (node) => {
       node.save('password', values[4])
       return new Service()
     })
     await app.run((service) => service.log())
-    for (const password of [values[2]!])
+    for (const password of [values[2]])
       await app.run(() => db.put(Buffer.from(password), Buffer.from(password.repeat(900))))
-    await fetch('http://web', { headers: { authorization: `Bearer ${values[3]}` } })
-    throw new Error(`refused ${values[0]}`)
-  })
+    await fetch('http://web', { headers: { authorization: 'Bearer ' + values[3] } })
+    throw new Error('refused ' + values[0])`,
+  )
   const contents = html + flatten([failure, recording])
-  expect(contents).toMatch(/const values = \['<secret \w+>'/)
+  expect(contents).toMatch(/const values = \["<secret \w+>"/)
   expect(recording.annotations!.logs[0]!.text).toMatch(/^starts with <secret \w+>$/)
   expect(values.filter((value) => contents.includes(value))).toEqual([])
+})
+
+it("a program's page has no credential that its report hides in a file", { tags: 'slow' }, () => {
+  const app = `import { writeFileSync } from 'node:fs'
+    setTimeout(() => {
+      writeFileSync('state.json', JSON.stringify({ config: { token: process.env.VALUE } }))
+      console.log('uses', process.env.VALUE)
+    }, 1)`
+  const { html, failure, recording } = readPageOfTest(
+    "import { program } from 'lightcone/host'",
+    `sim.node('app', program('./app.mjs', { env: { VALUE: 'file-4711' } }))
+    await sim.sleep(seconds(1))
+    assert.fail()`,
+    { 'app.mjs': app },
+  )
+  expect(flatten(recording)).toContain('uses <secret')
+  expect((html + flatten([failure, recording])).includes('file-4711')).toBe(false)
 })
 
 it.each([

@@ -1,19 +1,43 @@
+import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
+import { onTestFinished } from 'vitest'
 import type { Recording } from '../../../src/explore/recording/recording.ts'
 import type { ReportOrigin } from '../../../src/explore/recording/report-origin.ts'
 import { deserialize } from '../../../src/simulator/data/serialize.ts'
-import { catchFailure, runOnce } from '../../inline/run-once.ts'
+import { BuiltCommand } from '../../cli/built-command.ts'
+import { builtPackage } from '../../cli/built-package.ts'
 
-/** Decodes the page that a failure's message links to. */
-export function readLinkedPage(message: string) {
-  const html = readFileSync(new URL(/Trace viewer: (\S+)/.exec(message)![1]!), 'utf8')
+/** Runs a failing inline test with the built package, which alone has the viewer. */
+export function writePageOfTest(
+  preamble: string,
+  body: string,
+  files: Record<string, string> = {},
+) {
+  const project = new BuiltCommand()
+  onTestFinished(() => project.remove())
+  project.link('node_modules/lightcone', builtPackage())
+  for (const [path, text] of Object.entries(files)) project.write(path, text)
+  project.write(
+    'failing.mjs',
+    `import assert from 'node:assert'
+    import { crash, ms, seconds } from 'lightcone'
+    import { simulated } from 'lightcone/inline'
+    ${preamble}
+    await simulated({ seeds: 1, corpus: false, until: seconds(20_000) }, async (sim) => {
+      ${body}
+    }).catch(({ message }) => console.log(message))`,
+  )
+  const options = { cwd: project.folder, encoding: 'utf8', stdio: 'pipe' } as const
+  const out = execFileSync(process.execPath, ['failing.mjs'], options)
+  return { out, url: /Trace viewer: (\S+)/.exec(out)![1]! }
+}
+
+/** Decodes the page that a failing inline test links to. */
+export function readPageOfTest(...test: Parameters<typeof writePageOfTest>) {
+  const html = readFileSync(new URL(writePageOfTest(...test).url), 'utf8')
   const read = (id: string) => new RegExp(`id="lightcone-${id}">([^<]*)`).exec(html)![1]!
   const json = gunzipSync(Buffer.from(read('recording'), 'base64')).toString()
   const { told } = deserialize(read('origin')) as ReportOrigin
-  return { html, message, failure: told!, recording: deserialize(json) as Recording }
-}
-
-export async function readPageOfTest(...test: Parameters<typeof runOnce>) {
-  return readLinkedPage((await catchFailure(runOnce(...test))).message)
+  return { html, failure: told!, recording: deserialize(json) as Recording }
 }
