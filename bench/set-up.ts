@@ -32,6 +32,7 @@ interface Sample {
 
 const cases: readonly Case[] = [
   { name: 'express', file: 'express.mjs' },
+  { name: 'entities', file: 'entities.mjs' },
   { name: 'gossip', file: 'gossip.mjs', hasBug: true },
   { name: 'sql-40', file: 'sql.mjs', env: { TABLES: '40' } },
   { name: 'sql-120', file: 'sql.mjs', env: { TABLES: '120' } },

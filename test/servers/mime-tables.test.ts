@@ -111,3 +111,11 @@ it.each(Object.entries(influences))(
     expect([run(code), run(), run(code), run()]).toEqual([changed, unchanged, changed, unchanged])
   },
 )
+
+it('processes that write different data to mime-db get different tables', () => {
+  const [run, runPlain] = [true, false].map((isKnown) => createProject('mime-types', { isKnown }))
+  const edits = ['one', 'two'].map((name) =>
+    editFile('mime-db/db.json', `.replace('"shtml"', '"${name}"')`),
+  )
+  expect(edits.map(run)).toEqual(edits.map(runPlain))
+})
