@@ -23,6 +23,8 @@ interface Case {
 
 interface Sample {
   readonly seconds: number
+  /** Without V8's background threads. */
+  readonly mainSeconds: number
   readonly work: {
     readonly runs: number
     readonly hashes: readonly string[]
@@ -60,7 +62,7 @@ try {
   const projects = (release ? ['.', release] : ['.']).map(createProject)
   const rows = chosen.map((testCase) => measureRow(testCase, projects))
   showProgress('')
-  const comparison = release ? ['In the release', 'This build / release'] : []
+  const comparison = release ? ['In the release', 'This build / release', 'On the main thread'] : []
   console.log(formatTable(['Test', 'Runs', 'CPU time', ...comparison], rows))
 } finally {
   fs.rmSync(folder, { recursive: true })
@@ -91,24 +93,26 @@ function createProject(checkout: string): string {
 
 function measureRow(testCase: Case, projects: readonly string[]): string[] {
   const times = projects.map((): number[] => [])
+  const mainTimes = projects.map((): number[] => [])
   let firstWork: Sample['work'] | undefined
   for (let repeat = 1; repeat <= repeats; repeat++) {
     showProgress(`${testCase.name} ${repeat}/${repeats}`)
     for (const [index, project] of projects.entries()) {
-      const { seconds, work } = measure(testCase, project)
+      const { seconds, mainSeconds, work } = measure(testCase, project)
       firstWork ??= work
       assert.equal(work.hasFailed, testCase.hasBug ?? false, 'The verdict is wrong.')
       // Releases shrink a failure in different steps, but must arrive at the same run.
       if (testCase.hasBug) assert.deepEqual(work.hashes, firstWork.hashes)
       else assert.deepEqual(work, firstWork)
       times[index]!.push(seconds)
+      mainTimes[index]!.push(mainSeconds)
     }
   }
   return [
     `\`${testCase.name}\``,
     formatNumber(firstWork!.runs),
     ...times.map((seconds) => `${formatNumber(median(seconds))} s`),
-    ...(release ? [formatRatio(times[0]!, times[1]!)] : []),
+    ...(release ? [times, mainTimes].map(([own, released]) => formatRatio(own!, released!)) : []),
   ]
 }
 

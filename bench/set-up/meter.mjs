@@ -22,9 +22,12 @@ function readDescendantsTime(pid) {
   return total
 }
 
+/** Returns ms, with and without V8's background threads. Both include the servers. */
 function readCpuTime() {
   const { user, system } = process.cpuUsage()
-  return (user + system) / 1_000 + readDescendantsTime(process.pid)
+  const threadNanoseconds = Number.parseInt(fs.readFileSync('/proc/thread-self/schedstat'), 10)
+  const servers = readDescendantsTime(process.pid)
+  return { all: (user + system) / 1_000 + servers, main: threadNanoseconds / 1e6 + servers }
 }
 
 /**
@@ -49,6 +52,8 @@ export async function measureSimulated(options, body) {
     work.hashes = [error.hash]
     work.hasFailed = true
   }
-  const seconds = (readCpuTime() - before) / 1_000
-  fs.writeFileSync(process.env.RESULT_FILE, JSON.stringify({ seconds, work }))
+  const after = readCpuTime()
+  const seconds = (after.all - before.all) / 1_000
+  const mainSeconds = (after.main - before.main) / 1_000
+  fs.writeFileSync(process.env.RESULT_FILE, JSON.stringify({ seconds, mainSeconds, work }))
 }
