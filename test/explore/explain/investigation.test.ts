@@ -9,6 +9,7 @@ import { explanationText } from '../../../src/explore/explain/explanation-text.t
 import { explainWithinBudget } from '../../../src/runner/reports/budgeted-explanation.ts'
 import { checkPrintedPlan } from '../../selfcheck/relations/printed-plan.ts'
 import sync from './investigation/sync.ts'
+import { unwrap } from './unwrap.ts'
 
 const scenarios = {
   epochs: withParameters(epochs, { bug: 'epoch-before-history' }),
@@ -28,7 +29,7 @@ function explainStored(name: keyof typeof scenarios): string {
   const report = explainWithinBudget(scenarios[name], plan, property, {})
   // This ignores the other property of `members`.
   expect([...checkPrintedPlan(scenarios[name], report)]).toEqual([])
-  return explanationText(report).replace(/\n {4,}/g, ' ')
+  return unwrap(explanationText(report)).replace(/\n {4,}/g, ' ')
 }
 
 it('a write that a crash interrupts has a slice, and needs only crashes', { tags: 'slow' }, () => {

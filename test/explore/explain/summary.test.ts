@@ -252,9 +252,9 @@ describe('the summary for real code', { tags: 'slow' }, () => {
     }
     const summary = await summarize(body, loseReply('test', 'bank', 'POST /pay'))
     expect(summary).toMatch(
-      /^! .* test calls bank: POST \/pay \{"id":"d1"\} → 200 OK '1', but test never gets the reply.*\(summary.test.ts:\d+\)$/m,
+      /^! .* test calls bank: POST \/pay \{id: "d1"\} → 200 OK '1', but test never gets the reply.*\(summary.test.ts:\d+\)$/m,
     )
-    expect(summary).toContain(`test calls bank: POST /pay {"id":"d1"} → 200 OK '2'`)
+    expect(summary).toContain(`test calls bank: POST /pay {id: "d1"} → 200 OK '2'`)
   })
 
   it('keeps the order of pipelined calls that a fault hit', async () => {
@@ -323,7 +323,7 @@ describe('the summary for real code', { tags: 'slow' }, () => {
       await (wait === 'until' ? sim.until(() => isDone, seconds(1)) : sim.endFaults())
       assert.ok(isDone, 'not done')
     })
-    expect(summary.split(/^ +[\d.]+ m?s {2}/m)[0]).toContain(sentence)
+    expect(summary.split(/^[ !]+\d+\. +[\d.]+ m?s {2}/m)[0]).toContain(sentence)
   })
 
   it.each([

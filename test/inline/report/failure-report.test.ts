@@ -115,5 +115,5 @@ it("keeps a program's output whole, without its colour codes", { tags: 'slow' },
       throw new Error('no price')
     }),
   )
-  expect(message.replace(/\s+/g, ' ')).toContain('"stderr: the café"')
+  expect(message.replace(/\s+/g, ' ')).toContain('> stderr: the café')
 })

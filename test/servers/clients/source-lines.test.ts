@@ -5,6 +5,7 @@ import { postgres, redis } from 'lightcone/databases'
 import { program } from 'lightcone/host'
 import { simulated } from 'lightcone/inline'
 import { describe, expect, it } from 'vitest'
+import { unwrap } from '../../explore/explain/unwrap.ts'
 import { callers } from './callers.mjs'
 
 const [db, cache] = await Promise.all([postgres(), redis()])
@@ -19,7 +20,7 @@ async function listSources(app): Promise<string[][]> {
     await sim.sleep(seconds(1))
     expect.fail()
   }).catch((error) => error)
-  const rows = message.replace(/\n {9,}/g, ' ').matchAll(/ calls \w+: .*?line-(\d+).*/g)
+  const rows = unwrap(message).matchAll(/ calls \w+: .*?line-(\d+).*/g)
   return [...rows].map(([row, line]) => [`callers.mjs:${line}`, /\(([^()]*)\)$/.exec(row)?.[1]])
 }
 
@@ -43,7 +44,9 @@ it('a queued command whose reply is lost has the line of its repetition', async 
     await sim.endFaults()
     expect(count).toBe(1)
   }).catch((error) => error)
-  const rows = message.replace(/\n {9,}/g, ' ').match(/ calls cache: incr count.*/gi)
+  const rows = unwrap(message).match(/ calls cache: incr count.*/gi)
   expect(rows[0]).toContain('never gets the reply')
-  expect(rows[0]).toContain(/\(source-lines.*\)$/.exec(rows[1])![0])
+  expect(rows[0]).toMatch(/\(source-lines.*\)$/)
+  // The repetition would print its line if that were another.
+  expect(rows[1]).not.toMatch(/:\d+\)$/)
 })

@@ -88,7 +88,6 @@ export function formatRows(
       at,
       node,
       text,
-      ...(row.call !== undefined && { action: shorten(clauses[0]!) }),
       ...(repetition !== undefined && { repetition }),
       source,
       ...(source !== null && hasShortSource(row) && { printedSource: source }),

@@ -46,8 +46,6 @@ export interface SummaryStep {
   readonly at: Micros
   readonly node: string | null
   readonly text: string
-  /** For a call: `text` without the effects, which its arrows have. @internal */
-  readonly action?: string
   /** The head of `text`, and then each of its details. @internal */
   readonly clauses?: readonly string[]
   /** For a report that is read whole: `clauses` without the long values and source lines that recur. @internal */
