@@ -79,7 +79,7 @@ describe('inline code', () => {
 
   it('loses an update, and the explanation says who waited for whom', async () => {
     expect(await readFailure(testPayments('lost-update'))).toMatch(
-      /update accounts set balance = 10 where id = 1 → waits for the lock of \w#1.*\s+\(billing\.mjs:\d+\)/,
+      /update accounts [^\n]*\(billing\.mjs:\d+\).*update accounts set balance = 10 where id = 1 → waits for the lock of \w#1/s,
     )
   })
 
