@@ -32,6 +32,7 @@ import {
   runSimulation,
   type SimulationOptions,
 } from '../simulator/simulation/simulation.ts'
+import { noteUnusedStep } from '../testing/step-debugging.ts'
 import type { AssertionCoverage } from './checks/assertion-coverage.ts'
 import { isSameRun, requireSameRun } from './checks/determinism-check.ts'
 import { TestDiagnostics } from './checks/test-diagnostics.ts'
@@ -173,6 +174,7 @@ export class InlineCampaign {
     if (campaign.tally.longRuns && campaign.tally.failed === 0)
       console.log(formatLongRuns(campaign.tally))
     for (const text of this.diagnostics.describeKnownFailures()) console.log(text)
+    if (!this.outerProperty) noteUnusedStep(scenario.title)
     return this.createResult()
   }
 

@@ -48,6 +48,14 @@ export function liftTimeoutForDebugger(): void {
     Reflect.get(globalThis, '__vitest_index__')?.vi.setConfig({ testTimeout: 0 })
 }
 
+/** Call it when a test passes. */
+export function noteUnusedStep(title: string): void {
+  if (readRequestedStep() !== undefined)
+    process.stderr.write(
+      `lightcone: '${title}' reports no failure, so ${stepVariable} stops nothing in it.\n`,
+    )
+}
+
 /** Says how to request a step, or else what has become of the request. */
 export function formatStepNote(located: LocatedSteps, options: CommandOptions = {}): string {
   const { test = findVitestTest(), failure } = options

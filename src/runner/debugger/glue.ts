@@ -160,17 +160,24 @@ function findCallee({ callee }: ESTree.CallExpression): Node {
 /** Matches `table[key]` and `table.get(key)`. */
 function isLookUp(node: Node | null): boolean {
   if (node?.type === 'LogicalExpression') return isLookUp(node.left)
-  if (node?.type === 'MemberExpression') return node.computed
+  if (node?.type === 'MemberExpression') return node.computed && node.property.type !== 'Literal'
   if (node?.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return false
   return findRootName(node.callee.property) === 'get'
 }
 
+/** Matches `a.b = c`, `a.b++` and calls such as `a.b.push(c)`. */
 export function changesField(node: Node): boolean {
   return (
-    node.type === 'ExpressionStatement' &&
-    node.expression.type === 'AssignmentExpression' &&
-    node.expression.left.type === 'MemberExpression'
+    node.type === 'ExpressionStatement' && findChanged(node.expression)?.type === 'MemberExpression'
   )
+}
+
+function findChanged(node: Node): Node | undefined {
+  if (node.type === 'AssignmentExpression') return node.left
+  if (node.type === 'UpdateExpression') return node.argument
+  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return undefined
+  const { object, property } = node.callee
+  return /^(?:push|splice|add|set)$/.test(findRootName(property) ?? '') ? object : undefined
 }
 
 /** Returns `a` for `a`, `a.b.c` and `...a`. */

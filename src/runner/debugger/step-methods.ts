@@ -50,6 +50,21 @@ export function locateSteps(
   steps: readonly SummaryStep[],
   options: MethodOptions,
 ): LocatedSteps {
+  try {
+    return rerunWithFinder(scenario, plan, steps, options)
+  } catch (error) {
+    if (options.step !== undefined) throw error
+    // Names that nobody has requested must not cost the report.
+    return { steps }
+  }
+}
+
+function rerunWithFinder(
+  scenario: Scenario,
+  plan: Plan,
+  steps: readonly SummaryStep[],
+  options: MethodOptions,
+): LocatedSteps {
   const { step: number, classScripts } = options
   const { nodes } = selectVariant(scenario, plan)
   const named = steps.filter((step) => needsMethod(step, nodes, options))

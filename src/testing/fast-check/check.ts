@@ -40,7 +40,7 @@ import type { ReplayedPlan } from '../saved-plans.ts'
 import { locateScenario } from '../scenario-file.ts'
 import { printCallCoverage, testSavedFailures } from '../scenario-test.ts'
 import { watchForStalls } from '../stall-notice.ts'
-import { muteUntilRequestedStep } from '../step-debugging.ts'
+import { muteUntilRequestedStep, noteUnusedStep } from '../step-debugging.ts'
 import {
   announceAssertionFailure,
   explainAssertionFailure,
@@ -131,6 +131,7 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
       ...listDiagnostics(context),
       ...describeFailedScript(scenario, property, scriptRuns),
     ])
+    noteUnusedStep(scenario.title)
     return
   }
   printDiagnostics(scenario, context.campaign.batch.diagnostics)

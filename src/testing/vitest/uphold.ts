@@ -51,6 +51,7 @@ import { locateScenario } from '../scenario-file.ts'
 import { type ScenarioTest, testScenario } from '../scenario-test.ts'
 import { createFailureAnnouncer } from '../shrinking-progress.ts'
 import { stopAtStartUpCrash } from '../start-up-crash.ts'
+import { noteUnusedStep } from '../step-debugging.ts'
 import { type Expectation, getPalette, type MatcherResult, toMatcherResult } from './expectation.ts'
 import { getReplayOptions, getScenario, isInlineTest, isRun } from './received.ts'
 
@@ -133,6 +134,7 @@ export function toUphold(
             options,
           ),
         )
+  if (expectation.isMet) noteUnusedStep(scenario.title)
   return toMatcherResult(this, toUphold, expectation)
 }
 

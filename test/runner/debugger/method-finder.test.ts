@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { MethodFinder } from '../../../src/runner/debugger/method-finder.ts'
 import { runAsObserver } from '../../../src/simulator/kernel/observation.ts'
 
-const prelude = `const state = {}
+const prelude = `const state = { acks: [] }
 function onVote(m) { state.vote = m; log(m, 1) }
 function log(m, level) { state.last = m; return m }
 const table = { vote: onVote }
@@ -42,6 +42,8 @@ const cases = [
   ["function onPing(m) { log({ type: 'pong' }) }", 'log({'],
   ['function onReply(m) { state.count = 1; table[m.type](m) }', 'state.count'],
   ['function tick() { switch (state.role) { default: log(1) } }', 'switch'],
+  ['function onAck(m) { state.acks.push(m); table[m.type](m) }', 'state.acks'],
+  ["function promote() { table['vote'](1); log(1) }", 'table'],
   ['function flush() { for (const item of []) log(item) }', '[]'],
   ["function größe() { 'ü→😀'; state.count = 1 }", 'state.count'],
 ].map(([listener, expected], index) => {

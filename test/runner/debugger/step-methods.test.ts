@@ -3,6 +3,8 @@
 import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import type { SummaryStep } from '../../../src/explore/explain/summary/row.ts'
+import { locateSteps } from '../../../src/runner/debugger/step-methods.ts'
 import { cases } from '../../cases.ts'
 import { DebuggedProject } from './debugged-project.ts'
 import { projectFiles } from './project-files.ts'
@@ -34,6 +36,15 @@ function findStepCommand(output: string, step: number): string {
   const command = /To debug a step: LIGHTCONE_STEP=\d+ (.*)/.exec(output)?.[1]
   return `LIGHTCONE_STEP=${step} ${command ?? findReplayCommand(output)}`
 }
+
+it('an error in the search for methods leaves the steps of a report as they are', {
+  tags: 'slow',
+}, () => {
+  const steps = [{ kind: 'step', event: 0, node: 'server', arrows: [] } as unknown as SummaryStep]
+  const broken = { nodes: { server: { definition: { isReal: true, isInline: true } } } } as never
+  const located = locateSteps(broken, {} as never, steps, { classScripts: new Set(['0']) })
+  expect(located).toEqual({ steps })
+})
 
 describe('a debugger', { tags: ['slow', 'posix'] }, () => {
   let project: DebuggedProject
@@ -146,7 +157,7 @@ describe('a debugger', { tags: ['slow', 'posix'] }, () => {
     }
     for (const [prefix, exitCode] of [
       ['', 1],
-      ['FIXED=1', 0],
+      ['FIXED=1 LIGHTCONE_STEP=1', 0],
     ]) {
       const { pauses, code, output } = await project.paste(
         `TIMEOUT=100 ${prefix} ${withDebugger(replay)}`,
@@ -154,6 +165,7 @@ describe('a debugger', { tags: ['slow', 'posix'] }, () => {
       )
       expect(pauses.map((pause) => pause.at(-1))).toEqual(['1', '2', '3'])
       expect(code, output).toBe(exitCode)
+      expect(output.includes('stops nothing')).toBe(exitCode === 0)
     }
     // The saved file fails again.
     expect((await project.paste(inVitest('simulated class'))).output).toMatch(
