@@ -3,6 +3,7 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
+import { wrap } from '../../globals/wrappers.ts'
 import type { Incarnation } from '../../run/incarnation.ts'
 import { getCurrentOwner, runWithOwner } from '../../run/ownership.ts'
 import type { RunState } from '../../run/run-state.ts'
@@ -73,21 +74,32 @@ export class SignalUse {
 
 const hasFired = (signal: AbortSignal) => Reflect.get(AbortSignal.prototype, 'aborted', signal)
 
+function findUse(signal: AbortSignal): SignalUse | undefined {
+  const use = currentUse.getStore()
+  // A callback runs in the method's async context, but is its caller's code.
+  return use?.server === getCurrentOwner() && use.signal === signal ? use : undefined
+}
+
+/** In Node 24, `AbortSignal.any` reads the state of its signals without calling their getters. */
+function wrapDerivation(): void {
+  const read = (signal: AbortSignal) => findUse(signal)?.read() ?? signal
+  wrap(AbortSignal, 'any', {
+    apply: (original, self, [signals]) =>
+      Reflect.apply(original, self, [Array.isArray(signals) ? signals.map(read) : signals]),
+  })
+}
+
 /** Returns the set to which the running uses must be added. */
 function wrapMembers(signal: AbortSignal, run: RunState): Set<SignalUse> {
   const uses = new Set<SignalUse>()
   const { throwIfAborted, addEventListener, removeEventListener } = signal
-  const findUse = () => {
-    const use = currentUse.getStore()
-    // A callback runs in the method's async context, but is its caller's code.
-    return use?.signal === signal && use.server === getCurrentOwner() ? use : undefined
-  }
+  wrapDerivation()
   const members = {
     get aborted() {
-      return hasFired(findUse()?.read() ?? signal)
+      return hasFired(findUse(signal)?.read() ?? signal)
     },
     get reason() {
-      return Reflect.get(AbortSignal.prototype, 'reason', findUse()?.shown ?? signal)
+      return Reflect.get(AbortSignal.prototype, 'reason', findUse(signal)?.shown ?? signal)
     },
     get onabort() {
       return Reflect.get(AbortSignal.prototype, 'onabort', signal)
@@ -95,14 +107,14 @@ function wrapMembers(signal: AbortSignal, run: RunState): Set<SignalUse> {
     set onabort(handler) {
       // Node.js adds a listener of its own, but only for the first handler.
       runWithOwner(null, () => Reflect.set(AbortSignal.prototype, 'onabort', handler, signal))
-      if (handler) findUse()?.noteListener(handler)
+      if (handler) findUse(signal)?.noteListener(handler)
     },
     throwIfAborted() {
-      throwIfAborted.call(findUse()?.read() ?? signal)
+      throwIfAborted.call(findUse(signal)?.read() ?? signal)
     },
     addEventListener(...args: ListenerArguments) {
       addEventListener.apply(signal, args)
-      findUse()?.noteListener(args[1])
+      findUse(signal)?.noteListener(args[1])
     },
     removeEventListener(...args: ListenerArguments) {
       removeEventListener.apply(signal, args)
