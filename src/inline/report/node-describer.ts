@@ -198,6 +198,7 @@ export class NodeDescriber implements EventDescriber {
 
   /** Adds the sending of a message. Equal messages to several nodes share one effect. */
   addSend(verb: string, recipient: string, message: AnyMessage): void {
+    if (!this.state.isComparing) return
     const effects = this.drafts.at(-1)?.effects ?? []
     const text = withSource(formatContents(message))
     if (this.lastSend?.text !== text || this.lastSend.position !== effects.length - 1)
@@ -305,6 +306,7 @@ export class NodeDescriber implements EventDescriber {
   }
 
   locateSend(): string | null {
+    if (!this.state.isComparing) return null
     return formatFrame(findUserFrame(this.sendOrigin ?? captureStack()))
   }
 

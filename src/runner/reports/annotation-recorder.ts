@@ -35,7 +35,7 @@ const stateLengthMax = 20_000
 const stepStatesLengthMax = 2_000_000
 const otherStatesLengthMax = 300_000
 /** Reading even a small state takes requests to the inspector, so it counts as this long. */
-const readingCost = 1_000
+const readingCost = 3_000
 const eventTextLengthMax = 200
 const logLengthMax = 2_000
 /** The lines to keep of one event, and of all events that are not steps. */

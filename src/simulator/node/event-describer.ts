@@ -22,7 +22,7 @@ export interface EventDescriber {
   listLatestChanges?(): readonly Change[]
   /** @internal After the run: the descriptions that later events have changed, by event index. */
   listRevisions?(): readonly (readonly [number, EventDescription])[]
-  /** @internal Leaves `changes` out of later descriptions, which saves most of their cost. */
+  /** @internal Leaves changes and sends out of later descriptions, which saves most of their cost. */
   skipChanges?(): void
   /** @internal Copies the node's data outside its state, such as its private fields. */
   readFields?(): Record<string, unknown>
