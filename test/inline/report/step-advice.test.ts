@@ -1,6 +1,6 @@
 import { crash, ms } from 'lightcone'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { expect, it } from 'vitest'
 import { encodeToken, parseToken } from '../../../src/explore/replay/token.ts'
 
 class Counter {
@@ -28,18 +28,8 @@ function report(options: SimulatedOptions = {}): Promise<string> {
   return simulated({ corpus: false, ...options }, body).then(String, ({ message }) => message)
 }
 
-function requestStep(step: string): void {
-  vi.stubEnv('LIGHTCONE_STEP', step)
-  onTestFinished(() => {
-    vi.unstubAllEnvs()
-  })
-}
-
-it('a report names the method of a class, and a fault has none', { tags: 'slow' }, async () => {
-  const text = await report()
-  expect(text).toContain('(onIncrement, step-advice.test.ts:10)')
-  requestStep(/(\d+)\. .*server crashes/.exec(text)![1]!)
-  expect(await report()).toMatch(/cannot stop at step \d+: it .*runs none of your code/)
+it('a report names the method of a class', { tags: 'slow' }, async () => {
+  expect(await report()).toContain('(onIncrement, step-advice.test.ts:10)')
 })
 
 it('a replay shrinks only a plan that has not been shrunk', { tags: 'slow' }, async () => {
@@ -51,9 +41,4 @@ it('a replay shrinks only a plan that has not been shrunk', { tags: 'slow' }, as
   expect(await replay({ shrunkFrom })).toContain('fault#1')
   expect(await replay({ isShrunk: true })).toContain('fault#1')
   expect(await replay({})).not.toContain('fault#1')
-})
-
-it('a step that is no number is refused', async () => {
-  requestStep('#3')
-  expect(await report()).toContain('Expected LIGHTCONE_STEP to be the number of a step')
 })

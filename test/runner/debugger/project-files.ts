@@ -77,7 +77,7 @@ export default scenario({
   until: ms(500),
 })`
 
-const bodies = `import { ms } from 'lightcone'
+const bodies = `import { crash, ms } from 'lightcone'
 import { program } from 'lightcone/host'
 import { Account } from './account.ts'
 import handlers from './handlers.ts'
@@ -102,6 +102,13 @@ export async function withProgram(sim) {
 export async function withHandlers(sim) {
   for (const [name, node] of Object.entries(handlers.nodes)) sim.node(name, node)
   await sim.sleep(ms(100))
+}
+export async function withFault(sim) {
+  const account = sim.node('account', () => new Account())
+  await sim.sleep(ms(1))
+  await sim.inject(crash('account', { lasts: ms(50) }))
+  await sim.sleep(ms(1))
+  if (!account.value) throw new Error('down')
 }
 export async function withLoop(sim) {
   await sim.sleep(ms(1))

@@ -183,6 +183,14 @@ describe('a debugger', { tags: ['slow', 'posix'] }, () => {
       expect((await project.paste(`PAUSE=1 ${withDebugger(command)}`)).pauses).toHaveLength(3)
   })
 
+  it('is refused at a fault, or if the variable is no number', async () => {
+    const request = async (step: string | number) =>
+      (await project.paste(`LIGHTCONE_STEP=${step} ${inScript('withFault')}`)).output
+    const step = findStep(await request(''), /account crashes/)
+    expect(await request(step)).toMatch(/cannot stop at step \d+: it .*runs none of your code/)
+    expect(await request('last')).toContain('Expected LIGHTCONE_STEP to be the number of a step')
+  })
+
   it('does not hang in an endless loop of promises', async () => {
     const command = `LIGHTCONE_STEP=1 ${withDebugger(inScript('withLoop'))}`
     expect((await project.paste(command)).output).toContain('cannot be ended')
