@@ -124,7 +124,7 @@ it('shows the one unusual exchange of a long run that fails only at its end', {
       await Promise.all(round === 20 ? [increment(), increment()] : [increment()])
     expect(store.count).toBe(51)
   })
-  expect(message.match(/test calls store: \{\} → 20 /g)).toHaveLength(2)
+  expect(message.match(/test calls store: \{\} → 20\b/g)).toHaveLength(2)
   expect(message.match(/test calls store: \{value: 21\} → 21/g)).toHaveLength(2)
 })
 
