@@ -37,7 +37,7 @@ test('the adapter is the example that key-value.test.ts runs', () => {
 })
 
 test.for([
-  ['Elections, 3,000 seeds.*madsim', /elections take ([\d.]+)/],
+  ['Elections, 3,000 seeds.*madsim', /election protocol take ([\d.]+)/],
   ['Elections, 100 seeds.*madsim', /100 seeds ([\d.]+)/],
   ['10,340,352 states.*Stateright', /([\d.]+) times Stateright/],
   ['1,745,408 states.*Stateright', /1\.7 million, with ([\d.]+)/],
