@@ -343,7 +343,7 @@ export class InlineScenario {
       this.test.discoveries.latestRun = { log: run.fakes.log, repeat }
     if (this.isObserving) this.runToObserve = run
     this.latestParameters = parameters
-    if (getDescriber(instance) !== undefined)
+    if (getDescriber(instance)?.isDescribing)
       state.cleanups.push(trackAsyncSources(), trackAwaits())
     hideCallsOfEarlierRuns(this)
     const stored = instance.ctx.operations

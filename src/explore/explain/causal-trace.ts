@@ -128,6 +128,8 @@ interface AnnotateOptions {
   readonly hash?: string
   /** If given, steps are compared with those of their bases. */
   readonly findBase?: BaseFinder | undefined
+  /** Whether the caller reads only fields and logs from the describers. */
+  readonly skipsDescriptions?: boolean
   /** Called after each event in which a node ran, before any node runs again. */
   readonly afterEvent?: (
     event: number,
@@ -244,6 +246,8 @@ class Annotator implements Interceptor {
     this.describers = new Map(
       hosts.map((instance) => [instance.id, instance.spec.definition.createDescriber?.(instance)]),
     )
+    if (options.skipsDescriptions)
+      for (const describer of this.describers.values()) describer?.skipDescriptions?.()
     this.snapshots = new Map(hosts.map(({ id }) => [id, withDeclaredContents(states[id])]))
   }
 

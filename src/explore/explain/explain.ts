@@ -30,6 +30,7 @@ import type { SourceLocator } from './step-sources.ts'
 import { createSummary } from './summary/summary.ts'
 import type { FailureSummary } from './summary/summary-text.ts'
 import { type Brief, createBrief } from './timeline/brief.ts'
+import { listEventTexts } from './timeline/event-texts.ts'
 import { createSliceTest, hasEffect, type StepGraph } from './timeline/steps.ts'
 
 /** A minimized counterexample with its causal trace. */
@@ -81,6 +82,8 @@ export interface Explanation {
   readonly story: readonly string[]
   /** The lines of `story` without times, each with its event's index in the run. */
   readonly sentences: readonly { readonly event: number; readonly text: string }[]
+  /** @internal The words for the events of real code, which the viewer shows. */
+  readonly eventTexts: readonly (readonly [event: number, text: string])[]
   /** Number of events omitted from `story`. */
   readonly omitted: number
   /** The same events as a text space-time diagram. */
@@ -216,6 +219,7 @@ export function explain(
     necessary: [...new Set([...findings.necessary, ...timing])],
     story: sentences.map(({ text }, row) => `${times[row]}  ${text}`),
     sentences,
+    eventTexts: listEventTexts(annotated.events),
     omitted: run.trace!.events.length - causalTrace.length,
     diagram: renderDiagram(causalTrace, nodes),
     brief,

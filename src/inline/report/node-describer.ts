@@ -73,6 +73,8 @@ export const getDescriber = (instance: object): NodeDescriber | undefined =>
 export class NodeDescriber implements EventDescriber {
   readonly state: StateObserver
   readonly code: CodeDescriber
+  /** False in a run that only supplies fields and logs. */
+  isDescribing = true
   /** What the node has printed, in a run that keeps its output. */
   readonly output: string[] = []
   /** The events that have been handled but not yet described, oldest first. */
@@ -153,6 +155,7 @@ export class NodeDescriber implements EventDescriber {
 
   /** Returns where the running code sets a timer. An interval is set again from no code of its own. */
   captureOrigin(isInterval: boolean): CapturedStack | null {
+    if (!this.isDescribing) return null
     const origin = captureStack(this.node?.isPolling)
     return isInterval && findUserFrame(origin) === undefined ? this.timerOrigin : origin
   }
@@ -191,6 +194,7 @@ export class NodeDescriber implements EventDescriber {
 
   /** Adds an action of the running code to the current event. */
   addEffect(text: string, isTraffic = false): void {
+    if (!this.isDescribing) return
     const effect = withSource(text)
     this.drafts.at(-1)?.effects.push(effect)
     if (!isTraffic) this.drafts.at(-1)?.localEffects.push(effect)
@@ -198,7 +202,7 @@ export class NodeDescriber implements EventDescriber {
 
   /** Adds the sending of a message. Equal messages to several nodes share one effect. */
   addSend(verb: string, recipient: string, message: AnyMessage): void {
-    if (!this.state.isComparing) return
+    if (!this.isDescribing) return
     const effects = this.drafts.at(-1)?.effects ?? []
     const text = withSource(formatContents(message))
     if (this.lastSend?.text !== text || this.lastSend.position !== effects.length - 1)
@@ -270,7 +274,8 @@ export class NodeDescriber implements EventDescriber {
     return this.drafts.at(-1)?.changes ?? []
   }
 
-  skipChanges(): void {
+  skipDescriptions(): void {
+    this.isDescribing = false
     this.state.isComparing = false
   }
 
@@ -306,7 +311,7 @@ export class NodeDescriber implements EventDescriber {
   }
 
   locateSend(): string | null {
-    if (!this.state.isComparing) return null
+    if (!this.isDescribing) return null
     return formatFrame(findUserFrame(this.sendOrigin ?? captureStack()))
   }
 

@@ -1,13 +1,9 @@
 // A page without the scenario's code cannot recompute states, so one more run records them, with the
-// logs and the words of the report. States are always read around the steps of the report, and after
-// the other events until a budget is spent.
+// logs. States are always read around the steps of the report, and after the other events until a
+// budget is spent.
 
-import {
-  annotateRun,
-  handlerKinds,
-  type RecordedEvent,
-} from '../../explore/explain/causal-trace.ts'
-import { removeColors, truncateLine } from '../../explore/explain/event-text.ts'
+import { annotateRun, handlerKinds } from '../../explore/explain/causal-trace.ts'
+import { removeColors } from '../../explore/explain/event-text.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import {
   type Annotations,
@@ -36,7 +32,6 @@ const stepStatesLengthMax = 2_000_000
 const otherStatesLengthMax = 300_000
 /** Reading even a small state takes requests to the inspector, so it counts as this long. */
 const readingCost = 3_000
-const eventTextLengthMax = 200
 const logLengthMax = 2_000
 /** The lines to keep of one event, and of all events that are not steps. */
 const logsPerEventMax = 20
@@ -64,8 +59,8 @@ export function annotateRecording(
     hash,
     vitals,
     snapshotsAfter: new Set(),
+    skipsDescriptions: true,
     afterEvent(event, instances, describers) {
-      for (const describer of describers.values()) describer?.skipChanges?.()
       const lines = [...describers].flatMap(([node, describer]) =>
         (describer?.takeOutput?.() ?? []).map((text) => ({ event, node, text })),
       )
@@ -82,7 +77,7 @@ export function annotateRecording(
   })
   if (events.length !== kind.length) return recording
   const annotations: Annotations = {
-    texts: listEventTexts(events),
+    texts: new Map(explanation.eventTexts),
     logs: selectLogs([...logs.values()].flat(), required),
     handled,
     stateIndexes,
@@ -129,20 +124,6 @@ function readState(
 function addSavedValues(fields: Fields, { saved }: Fields): Fields {
   if (Object.keys(saved ?? {}).length === 0) return fields
   return { ...fields, ['saved' in fields ? 'node.save' : 'saved']: saved }
-}
-
-function listEventTexts(events: readonly RecordedEvent[]): Map<number, string> {
-  const texts = new Map<number, string>()
-  for (const { event, description } of events) {
-    const { index, kind, node } = event
-    if (description?.text !== undefined)
-      texts.set(index, truncateLine(description.text, eventTextLengthMax))
-    // Only a thrown error has a label. The simulator ends the thrower as if it had crashed.
-    if (kind === 'violation' && description?.label) texts.set(index, `✗ ${description.label}`)
-    if (kind === 'crash' && events[index - 1]?.event.kind === 'violation' && texts.has(index - 1))
-      texts.set(index, `${node} stops after the error`)
-  }
-  return texts
 }
 
 function selectLogs(

@@ -22,8 +22,8 @@ export interface EventDescriber {
   listLatestChanges?(): readonly Change[]
   /** @internal After the run: the descriptions that later events have changed, by event index. */
   listRevisions?(): readonly (readonly [number, EventDescription])[]
-  /** @internal Leaves changes and sends out of later descriptions, which saves most of their cost. */
-  skipChanges?(): void
+  /** @internal Saves the cost of changes and locations, in a run whose descriptions are not read. */
+  skipDescriptions?(): void
   /** @internal Copies the node's data outside its state, such as its private fields. */
   readFields?(): Record<string, unknown>
   /** @internal Returns what the node has printed since the last call, unless the journal has it. */
