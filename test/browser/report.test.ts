@@ -253,15 +253,17 @@ test("clicking the diagram offers what-if changes, and the branch's differences 
   const menu = page.getByRole('dialog', { name: 'What else could have happened' })
   const mark = (await page.locator('.overlay circle.chosen').boundingBox())!
   await page.mouse.click(mark.x + mark.width / 2, mark.y + mark.height / 2)
-  expect(await menu.textContent()).toMatch(/n\d → n\d requestVoteResponse/)
+  const { default: scenario } = await import(resolve(`scenarios/${args[1]}.ts`))
+  const events = [...simulate(scenario, { seed: 1, record: true }).trace!.events]
+  const { node: candidate, peer: voter } = events.findLast(({ kind }) => kind === 'deliver')!
+  expect(await menu.textContent()).toContain(`${voter} → ${candidate} requestVoteResponse`)
   await page.keyboard.press('Escape')
   expect(await menu.count()).toBe(0)
   await page.keyboard.press('c')
   await page.keyboard.press('e')
   await page.keyboard.press('Enter')
   const banner = page.getByRole('region', { name: 'What-if branch' })
-  expect(await banner.textContent()).toMatch(/n\d → n\d requestVote is lost/)
-  const { default: scenario } = await import(resolve(`scenarios/${args[1]}.ts`))
+  expect(await banner.textContent()).toContain(`${candidate} → ${voter} requestVote is lost`)
   await page.waitForURL(/pin/)
   const { changes } = parseUrlState(new URL(page.url()).hash)
   const plan = applyChanges(planOf(scenario, 1), changes!, liveScenario(scenario, null))
@@ -271,7 +273,7 @@ test("clicking the diagram offers what-if changes, and the branch's differences 
   expect(await banner.count()).toBe(0)
 
   await page.getByRole('button', { name: 'When did it become inevitable?' }).click()
-  await page.getByRole('button', { name: /\d+ of 20 futures fail/ }).waitFor()
+  await page.getByRole('button', { name: / (?:1[5-9]|20) of 20 futures fail/ }).waitFor()
   await page.getByRole('button', { name: 'Show a passing run' }).click()
   expect(await banner.textContent()).toContain('Nothing is violated any more.')
   expect(problems).toEqual([])
