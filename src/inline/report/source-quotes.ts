@@ -28,12 +28,16 @@ export function quoteStatementsAfter(frame: string): string {
   const first = read(0) ?? ''
   if (!sleepStatement.test(first)) return ''
   let code = first.replace(sleepStatement, '').trim()
+  let previous = first
   for (let offset = 1; code.length < statementsLength && !/\bawait\b/.test(code); offset++) {
     const text = read(offset)
     if (text === '') continue
     if (text === undefined || sleepStatement.test(text) || text.search(/\S/) < first.search(/\S/))
       break
-    const isNewStatement = /[\w)\]'"]$/.test(code) && /^\s*\w/.test(text)
+    // A deeper line continues a statement, like the body of a `for` without braces.
+    const isDeeper = text.search(/\S/) > previous.search(/\S/)
+    const isNewStatement = !isDeeper && /[\w)\]'"]$/.test(code) && /^\s*\w/.test(text)
+    previous = text
     code = `${code}${isNewStatement ? ';' : ''} ${text.trim()}`.trimStart()
   }
   return quote(code)

@@ -47,6 +47,20 @@ it('a sleep after a loop does not belong to its last operation', async () => {
   expect(rows[1]).toMatch(/continues with `calls.push\(.resume.\)` \(/)
 })
 
+it('a quote has semicolons only between statements', async () => {
+  const rows = await listRows([], async (sim) => {
+    const calls: string[] = []
+    await sim.sleep(ms(1))
+    for (const { f } of steps)
+      if (f) calls.push(f)
+      else calls.pop()
+    calls.sort()
+    await sim.sleep(ms(1))
+    expect(calls).toEqual([])
+  })
+  expect(rows[0]).toContain('of steps) if (f) calls.push(f); else calls.pop(); calls.sort()`')
+})
+
 it('a list that is data of an operation is copied and printed with it', async () => {
   const rows = await listRows([{ items: steps }], async (sim) => {
     const db = sim.fake('db', {
