@@ -3,7 +3,9 @@
 
 import { libraryRequire } from '../../compiler/files.ts'
 import {
+  addsDataListener,
   changesField,
+  collectsBody,
   type Dispatch,
   type FunctionNode,
   findDispatch,
@@ -73,7 +75,7 @@ export class ScriptOutline {
     const statements = listStatements(owner.body!)
     const closingBrace = owner.end - 1
     const dispatch = findDispatch(owner) ?? findForwarding(owner, name)
-    const isGlue = dispatch !== undefined || isDataListener(ancestors[0]!)
+    const isGlue = dispatch !== undefined || addsDataListener(ancestors[0]!)
     this.functions.push({ owner, dispatch })
     add('function', statements[0] ? findStart(statements[0]) : closingBrace, isGlue)
     for (const branch of dispatch?.branches ?? [])
@@ -95,6 +97,8 @@ function isOutsideBranches({ branches, operands }: Dispatch, offset: number): bo
 
 /** Treats a function that passes its event to one other as a dispatcher with one branch. */
 function findForwarding(owner: FunctionNode, name: string): Dispatch | undefined {
+  // Its listeners pass the event on, after it has returned.
+  if (collectsBody(owner)) return { branches: [], operands: [] }
   const statements = listStatements(owner.body!)
   const isOneCall = findOnlyCall(statements) !== undefined
   const isForwarding =
@@ -138,12 +142,6 @@ function isAsyncWrapper({ body }: FunctionNode): boolean {
   const [first] = listStatements(body!)
   const result = first?.type === 'ReturnStatement' ? first.argument : null
   return isRuntimeCall(result) && result.arguments[1]?.type === 'ThisExpression'
-}
-
-/** Such a listener collects the bytes of a message. */
-function isDataListener(parent: Node): boolean {
-  const event = parent.type === 'CallExpression' ? parent.arguments[0] : undefined
-  return event?.type === 'Literal' && (event.value === 'data' || event.value === 'end')
 }
 
 function findName(node: Node, [parent, ...rest]: readonly Node[]): string {

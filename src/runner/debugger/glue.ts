@@ -95,8 +95,8 @@ export function findDispatch({ params, body }: FunctionNode): Dispatch | undefin
   const locals = new Set(patterns.flatMap(listOwnNodes).flatMap((node) => findRootName(node) ?? []))
   const usesInput = (value: Node) =>
     listOwnNodes(value).some((node) => locals.has(findRootName(node) ?? ''))
-  const isCase = (node: Node): node is ESTree.IfStatement =>
-    node.type === 'IfStatement' &&
+  const isCase = (node: Node): node is ESTree.IfStatement | ESTree.ConditionalExpression =>
+    (node.type === 'IfStatement' || node.type === 'ConditionalExpression') &&
     listOwnNodes(node.test).some(
       (test) => comparesWithConstant(test) && locals.has(findRootName(test.left) ?? ''),
     )
@@ -125,7 +125,39 @@ export function findDispatch({ params, body }: FunctionNode): Dispatch | undefin
     if (call) return { branches: [[call]], operands: call.arguments }
     if (changesField(statement)) return undefined
   }
-  return undefined
+  // A conditional expression comes last, because it may only prepare the input of another dispatch.
+  const choice = statements
+    .flatMap((statement) => (isLoop(statement) ? [] : listOwnNodes(statement)))
+    .filter(isCase)
+    .map(listChosenCalls)
+    .find(({ length }) => length > 1)
+  if (choice === undefined) return undefined
+  return {
+    branches: choice.map((call) => [call]),
+    operands: choice.flatMap((call) => call.arguments),
+  }
+}
+
+/** Lists the calls in `a ? f() : b ? g() : h()`. */
+function listChosenCalls(node: Node): ESTree.CallExpression[] {
+  if (node.type === 'ConditionalExpression')
+    return [node.consequent, node.alternate].flatMap(listChosenCalls)
+  const call = findCall(node)
+  return call ? [call] : []
+}
+
+/** Whether a call adds a listener that collects the bytes of a message. */
+export function addsDataListener(node: Node): node is ESTree.CallExpression {
+  const event = node.type === 'CallExpression' ? node.arguments[0] : undefined
+  return event?.type === 'Literal' && (event.value === 'data' || event.value === 'end')
+}
+
+/** Whether a function adds such a listener to its first parameter, and changes no field. */
+export function collectsBody({ params: [first], body }: FunctionNode): boolean {
+  const isOnParameter = ({ callee }: ESTree.CallExpression) =>
+    first?.type === 'Identifier' && findRootName(callee) === first.name
+  const nodes = listOwnNodes(body!)
+  return nodes.filter(addsDataListener).some(isOnParameter) && !nodes.some(changesField)
 }
 
 export function isLoop({ type }: Node): boolean {

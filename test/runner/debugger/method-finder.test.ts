@@ -35,6 +35,17 @@ const cases = [
     "function receive(m, _, Vote = 'vote') { if (m.type === Vote) onVote(m); else log(m) }",
     'state.vote',
   ],
+  [
+    "async (m) => { const body = await log(m); const ok = m.type === 'a' ? log(body) : m.type === 'vote' ? onVote(log(body)) : null; log(ok) }",
+    'state.vote',
+  ],
+  ["(m) => m.type === 'vote' ? onVote(m) : log(m)", 'state.vote'],
+  [
+    "(m) => { let body = log(''); m.on('data', (text) => (body += text)); m.on('end', () => { onVote(body); log(m) }) }",
+    'state.vote',
+  ],
+  ["(m) => { state.count = 1; m.on('end', () => onVote(m)) }", 'state.count'],
+  ["function onPut(m) { const v = m.type === 'a' ? log(1) : log(2); state.v = v }", 'const v'],
   ['(m) => middleware(m, () => onVote(m))', 'state.vote'],
   ['(m, observe) => [() => observe(log), onVote].forEach((step) => step(m))', 'state.vote'],
   ["(m) => { switch (m.type) { case 'vote': state.count = 1; log(m, 1) } }", 'state.count'],
@@ -59,9 +70,10 @@ describe('the method of an event', { tags: 'slow' }, () => {
   })
   afterAll(() => finder.close())
 
-  it.each(cases)('of $listener begins at $expected', ({ source, run, expected }) => {
+  it.each(cases)('of $listener begins at $expected', async ({ source, run, expected }) => {
     finder.beginEvent()
-    run({ type: 'vote' }, runAsObserver)
+    const on = (_event: string, listener: () => void) => Promise.resolve().then(listener)
+    await run({ type: 'vote', on }, runAsObserver)
     const { offset } = finder.endEvent()!
     expect(source.slice(offset, offset + expected.length)).toBe(expected)
   })
