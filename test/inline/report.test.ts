@@ -33,7 +33,7 @@ function startBank(sim: Sim) {
   return { depositTwice, isValid: () => (bank.value?.balance ?? 0) < 2 }
 }
 
-describe('the slice of a failed sim.always', () => {
+describe('the slice of a failed sim.always', { tags: 'slow' }, () => {
   it.each(['send', 'call'] as const)('has only the needed steps of node.%s', async (method) => {
     const summary = await summarize(async (sim) => {
       const { depositTwice, isValid } = startBank(sim)
@@ -87,7 +87,7 @@ describe('the slice of a failed sim.always', () => {
   })
 })
 
-describe('a run of async code is folded', () => {
+describe('a run of async code is folded', { tags: 'slow' }, () => {
   it.each<[string, (sim: Sim, bank: ReturnType<typeof startBank>) => Promise<void>]>([
     [
       'if an assertion of the body fails',

@@ -40,7 +40,7 @@ function createMirror(interval: number) {
 const edited = createMirror(ms(160))
 const withOneUpdate = createMirror(ms(1_500))
 
-describe('a token in toUphold', () => {
+describe('a token in toUphold', { tags: 'slow' }, () => {
   let token: string
   beforeAll(() => {
     token = /lc1_[\w-]+/.exec(messageOf(() => expect(createMirror(ms(100))).toUphold()))![0]

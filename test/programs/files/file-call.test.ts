@@ -42,7 +42,7 @@ describe.each([
   ['unlink', `'a'`, ['EIO']],
   ['truncate', `'a'`, ['EIO']],
   ['ftruncate', 'fd', ['EIO']],
-])('%s(%s)', (name, args, errors) => {
+])('%s(%s)', { tags: 'slow' }, (name, args, errors) => {
   test.for([
     [name, `fs.${name}(${args}, (error) => error && log(error.code))`],
     [`${name}Sync`, `try { fs.${name}Sync(${args}) } catch ({ code }) { log(code) }`],
@@ -82,7 +82,7 @@ describe.each([
       seeds: 10,
     },
   ],
-])('under %s', (_name, options) => {
+])('under %s', { tags: 'slow' }, (_name, options) => {
   test('a writer that ignores the count fails, and the report shows the write', () =>
     expect(check(replaceWith('write'), options)).rejects.toThrow(/stores only 2 of 4 bytes/))
 
