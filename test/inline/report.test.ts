@@ -160,7 +160,7 @@ describe('a run of async code is folded', { tags: 'slow' }, () => {
       sim.always(() => clock.value?.ticks !== 50)
       await sim.sleep(ms(600))
     })
-    expect(summary).toContain('more like it')
+    expect(summary).toContain('more with variations')
     expect(summary).not.toContain('suffice')
   })
 })

@@ -123,6 +123,10 @@ export function isExchange(call: Call): boolean {
   return protocol === 'message' ? expectsReply : protocol !== 'file' && !isLocal(call)
 }
 
+export function isConnect({ name, isHandshake }: Call): boolean {
+  return name === 'connect' && isHandshake
+}
+
 export function formatRequest(call: Call): string {
   return formatPart(call, call.request) || call.name
 }

@@ -28,7 +28,9 @@ export function selectOutput(
     'later line': output.length - beforeFailure.length,
   }).flatMap(([noun, count]) => (count === 0 ? [] : pluralize(count, noun)))
   const notes = [
-    ...(others.length < beforeFailure.length ? ['The steps below have further lines.'] : []),
+    ...(others.length < beforeFailure.length
+      ? ['Lines that the report quotes are omitted here.']
+      : []),
     ...(omissions.length > 0 ? [`Not shown without { full: true }: ${omissions.join(', ')}.`] : []),
   ]
   const lines = shown.map(shortenLongLines)

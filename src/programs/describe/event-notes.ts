@@ -81,6 +81,18 @@ export class EventNotes {
     return () => actions.length > 0 && !actions.some(isNeeded)
   }
 
+  /** Counts, in the event's first cause, the timers of the same line that fired along with it. */
+  mergeEqualTimers(): void {
+    const [first] = this.causes
+    if (!first?.isTimer) return
+    const isEqual = (action: Action) => formatAction(action) === formatAction(first)
+    const count = [...this.causes, ...this.effects].filter(isEqual).length
+    if (count === 1) return
+    const merged = { ...first, text: `${first.text} (${count} timers)` }
+    this.causes = [merged, ...this.causes.filter((action) => !isEqual(action))]
+    this.effects = this.effects.filter((action) => !isEqual(action))
+  }
+
   clear(): void {
     this.causes = []
     this.effects = []

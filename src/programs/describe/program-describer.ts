@@ -159,6 +159,7 @@ export class ProgramDescriber implements EventDescriber {
     }
     this.files.writes.endEvent(at)
     const isUnusedTimeout = this.notes.omitUnusedTimeouts()
+    this.notes.mergeEqualTimers()
     const { causes, effects, started, isNotable, isAnomaly, isRefusal, current } = this.notes
     const isLifecycle = kind === 'boot' || kind === 'crash'
     const cause = isLifecycle ? undefined : causes.shift()

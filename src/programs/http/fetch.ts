@@ -51,6 +51,8 @@ const DECODERS = new Map([
 
 /** `fetch`, over the simulated `http`. */
 export function fetch(input: string | URL | Request, options?: RequestOptions): Promise<Response> {
+  // The request is written later, by a callback that inherits this source line.
+  currentProcess().describer?.notes.captureOrigin()
   return fetchWithRedirects(input, options, 0)
 }
 

@@ -2,7 +2,7 @@
 const step =
   /^( *?[ !◆] )( *\d+\. )( *[\d.]+ (?:µs|ms|s|min|h) {2})(.*(?:\n {9,}(?! |\d+\. ).*)*)/gm
 /** The count of similar steps and the source line, which end the head of a step. */
-const remarks = /(?: \(\d+ more like it[^()]*\))?(?: \([^()]+\.\w+:\d+\))?$/
+const remarks = /(?: \(\d+ more (?:like it|with variations)[^()]*\))?(?: \([^()]+\.\w+:\d+\))?$/
 
 /**
  * Prints a report as if its lines had no limit, so that a test does not depend on where they break.
@@ -22,7 +22,9 @@ function joinStep(text: string, indent: number): string {
     .replaceAll(`\n${' '.repeat(indent + 4)}`, ' ')
     .split(/\n +(?=◆)/)
   const [head = '', ...details] = body.split(/\n +/)
-  const isCall = /^\S+ (?:calls|sends|connects|gets .*'s reply)|answered by/.test(head)
+  const isCall = /^\S+ (?:calls|sends|connects|is now connected|gets .*'s reply)|answered by/.test(
+    head,
+  )
   const isBody = /^(?:\$\w+=)?[{→]/.test(details[0] ?? '')
   const separator = isCall ? '; ' : ': '
   const joined = details.length === 0 ? '' : (isBody ? ' ' : separator) + details.join('; ')

@@ -9,6 +9,8 @@ it.each([
   ['setTimeout', '() => { stop(); start() }', 'setTimeout(5 ms) fires'],
   ['setTimeout', '() => isDue && flush()', 'setTimeout(5 ms) fires'],
   ['setTimeout', '() => resolve(1)', 'setTimeout(5 ms) fires'],
+  ['setInterval', '() => peers.forEach(replicate)', 'setInterval(5 ms) fires'],
+  ['setInterval', '() => this.push()', 'push() every 5 ms'],
 ])('%s(%j) is printed as %s', (kind, source, text) => {
   expect(formatFiredTimer(kind, '5 ms', runInThisContext(source))).toBe(text)
 })

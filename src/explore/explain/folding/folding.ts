@@ -182,21 +182,25 @@ export function formatRepetitions(row: Row): string | undefined {
   const { repetitions = [] } = row
   if (repetitions.length === 0) return undefined
   const stepCount = sumBy(repetitions, ({ kind, steps }) => (kind === 'step' && steps.length) || 1)
+  const isVaried = repetitions.some(({ contents }) => contents !== row.contents)
   const count = areEqual([row, ...repetitions])
     ? `${repetitions.length + 1} times`
-    : `${stepCount} more like it${describeOtherNodes(row, repetitions)}`
+    : `${stepCount} more ${isVaried ? 'with variations' : 'like it'}${describeOtherNodes(row, repetitions)}`
   const [start, end] = [row, repetitions.at(-1)!].map(({ at }) => formatRoundedTime(at))
   return start === end ? `(${count})` : `(${count}, until ${end})`
 }
 
-/** Names the further nodes at which the counted steps happen, or else their further senders. */
+/** Names the further recipients of the counted rows, or else their senders; for calls, both. */
 function describeOtherNodes(row: Row, repetitions: readonly Row[]): string {
   const formatOthers = (end: 'from' | 'to') => {
-    const listNodes = ({ kind, arrows, node }: Row) =>
-      kind === 'step' && arrows.length > 0 ? arrows.map((arrow) => arrow[end]) : [node ?? '']
-    const own = listNodes(row)
+    const listNodes = ({ kind, call, arrows, node }: Row) =>
+      kind === 'step' && arrows.length > 0
+        ? arrows.map((arrow) => arrow[end])
+        : [call?.[end] ?? node ?? '']
+    const own = (row.parts ?? [row]).flatMap(listNodes)
     return formatNodes(repetitions.flatMap(listNodes).filter((node) => !own.includes(node)))
   }
   const [recipients, senders] = [formatOthers('to'), formatOthers('from')]
+  if (row.call && recipients) return `, also ${senders && `from ${senders} and `}to ${recipients}`
   return recipients ? `, also at ${recipients}` : senders && `, also from ${senders}`
 }

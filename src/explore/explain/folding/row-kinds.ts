@@ -64,6 +64,7 @@ export class RowKinds {
       source,
       action.replace(/\d+/g, '#'),
       arrows.slice(0, call ? 2 : 1).map(({ isLost, ended }) => `${isLost} ${ended === null}`),
+      (call?.reply ?? call?.request)?.isAbandoned,
       joinDistinct(row.steps.flatMap((step) => getLossReason(step) ?? [])),
       steps.some(getDeparture),
       joinDistinct(

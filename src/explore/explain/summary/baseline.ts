@@ -22,6 +22,8 @@ const periodMin = ms(20)
 const periodTolerance = 0.1
 /** So many equal intervals in a row make a call periodic. */
 const periodCountMin = 3
+/** The other calls of the same name that may come between the first two heartbeats. */
+const interleavedCallsMax = 3
 
 /** The text of a PostgreSQL message lacks its parameters and rows. */
 function getContents(call: Call, part: CallPart): string {
@@ -63,7 +65,8 @@ function findPeriodicNodes({ calls, baseline }: Analysis): Set<string> {
       ({ from, to, name }) => `${from} ${to} ${name}`,
     ).values(),
   ])
-  return new Set(series.filter(hasPeriod).flatMap(([first]) => [first!.from, first!.to]))
+  const periodic = series.filter((each) => hasPeriod(each) || hasInterleavedPeriod(each))
+  return new Set(periodic.flatMap(([first]) => [first!.from, first!.to]))
 }
 
 function hasPeriod(series: readonly Call[]): boolean {
@@ -75,6 +78,19 @@ function hasPeriod(series: readonly Call[]): boolean {
     const equal = intervals.slice(start, start + periodCountMin).filter(isEqual)
     return period >= periodMin && equal.length === periodCountMin
   })
+}
+
+/** A leader may send entries between its heartbeats. Only exact intervals then rule out chance. */
+function hasInterleavedPeriod(series: readonly Call[]): boolean {
+  const times = series.map(({ request }) => request.at)
+  const allTimes = new Set(times)
+  return times.some((start, index) =>
+    times.slice(index + 1, index + 2 + interleavedCallsMax).some((next, skipped) => {
+      const period = next - start
+      const due = Array.from({ length: periodCountMin }, (_, count) => next + count * period)
+      return period >= (skipped + 1) * periodMin && due.every((time) => allTimes.has(time))
+    }),
+  )
 }
 
 /** Names the first call that the run makes without its faults, and makes less often with them. */

@@ -2,7 +2,7 @@
 
 import type { Fault } from '../../../simulator/faults/fault.ts'
 import { type Analysis, precedesFailedCheck } from '../analysis.ts'
-import type { DescribedCall } from '../described-calls.ts'
+import { type DescribedCall, isConnect } from '../described-calls.ts'
 import { formatRoundedTime } from '../event-text.ts'
 import { findOverwrites, type Overwrite } from '../folding/overwrites.ts'
 import { getLocalEffectKey } from '../timeline/lines.ts'
@@ -26,7 +26,7 @@ export function listCallRows(analysis: Analysis, covered: Set<Step>): Row[] {
     const row = createRow(call, transits, transits, overwrites.get(call))
     if (!isRoutineHandshake(call, transits) || counted.has(call)) return row
     // Of handshakes, only a reconnection is informative.
-    const isReconnection = call.name === 'connect' && call.request.sentIn! >= firstFault
+    const isReconnection = isConnect(call) && call.request.sentIn! >= firstFault
     return isReconnection ? { ...row, isBackground: true } : []
   })
 }
@@ -108,6 +108,7 @@ function ownsEffects(
  * @param rows In the order of the run.
  */
 export function separateLateReplies(rows: readonly Row[], analysis: Analysis): Row[] {
+  const separated: Row[] = []
   return rows.flatMap((row, index) => {
     const { call, overwrites, repetitions = [] } = row
     if (call === undefined || repetitions.length > 0) return row
@@ -116,6 +117,7 @@ export function separateLateReplies(rows: readonly Row[], analysis: Analysis): R
     const arrival = reply?.delivery?.event.index
     if (arrival === undefined) return row
     const { changes, event: arrived } = reply!.delivery!
+    const onlyConnects = isConnect(call) && getLocalEffectKey(reply!.delivery!) === ''
     const changesMuchLater = changes.length > 0 && arrived.at - row.at > usualDurationMax
     const precedesReply = ({ kind, node, event, arrows }: Row) =>
       (changesMuchLater && event < arrival) ||
@@ -128,11 +130,15 @@ export function separateLateReplies(rows: readonly Row[], analysis: Analysis): R
     const followsRequest = (other: Row) =>
       other !== row && (other.arrows.at(-1)?.ended ?? other).event > row.event
     const mustBeLast = precedesFailedCheck(reply!.delivery!, analysis) && rows.some(followsRequest)
-    if (!mustBeLast && !rows.slice(index + 1).some(precedesReply)) return row
-    return [request, reply!].map((part) => ({
+    const later = [...separated.filter(followsRequest), ...rows.slice(index + 1)]
+    const isRoutine = onlyConnects && !reply!.isHit
+    if (!mustBeLast && (isRoutine || !later.some(precedesReply))) return row
+    const parts = [request, reply!].map((part) => ({
       ...row,
       ...createRow(call, transits, [part], overwrites),
     }))
+    separated.push(parts[1]!)
+    return parts
   })
 }
 

@@ -6,7 +6,7 @@ import type { CallPhase } from '../../../simulator/faults/fault.ts'
 import { ms } from '../../../simulator/kernel/time.ts'
 import { parseConnection } from '../../../simulator/node/connection.ts'
 import type { CallPart } from '../../../simulator/trace/calls/call.ts'
-import { type DescribedCall, isRefused } from '../described-calls.ts'
+import { type DescribedCall, isConnect, isRefused } from '../described-calls.ts'
 import { formatRoundedTime, isConsoleOutput } from '../event-text.ts'
 import { revealBytes } from '../timeline/byte-text.ts'
 import {
@@ -26,10 +26,9 @@ export const requestLength = 160
 
 export function formatCall(call: DescribedCall, transits: Transits, context: TextContext): string {
   const [request] = transits
-  const { from, to, name, expectsReply, isHandshake } = call
+  const { from, to, expectsReply } = call
   const { arrow, delivery } = request
   const caller = formatCaller(call)
-  const isConnect = name === 'connect' && isHandshake
   // A database has shortened its command already, and the middle of a statement has its values.
   const contents =
     call.protocol === 'postgres' && call.commands.length > 0
@@ -39,14 +38,14 @@ export function formatCall(call: DescribedCall, transits: Transits, context: Tex
     ? `${contents} (changed headers: ${call.changedHeaders})`
     : contents
   if (arrow.isLost)
-    return isConnect
+    return isConnect(call)
       ? `${from} cannot reach ${to} to connect`
       : `${to} never gets ${call.request.isSplit ? 'the end of ' : ''}${text} from ${caller}${describeGateway(call.request)}`
-  const action = isConnect
+  const action = isConnect(call)
     ? `${from} connects to ${to}`
     : `${caller} ${expectsReply ? 'calls' : 'sends'} ${to}: ${text}`
   if (isRefused(call)) return `${action} → ${call.replyText || 'refused'}`
-  if (delivery === undefined) return `${action} (${describePending(request)})`
+  if (delivery === undefined) return `${action} (${describeUndelivered(request)})`
   const remark = call.request.completedIn === null ? ` (${to} gets only a part of it)` : ''
   return action + remark + describeSending(request, context) + formatResult(call, transits, context)
 }
@@ -86,7 +85,7 @@ function formatResult(
     text += ` at ${formatRoundedTime(sent.at)}`
   if (isLost && call.reply!.isSplit) return `${text}, but ${from} never gets the end of the reply`
   if (isLost) return `${text}, but ${from} never gets the reply${describeGateway(call.reply!)}`
-  if (ended === null) return `${text}, but the reply is ${describePending(reply)}`
+  if (ended === null) return `${text}, but the reply is ${describeUndelivered(reply)}`
   const { completedIn } = call.reply!
   if (completedIn === null) return `${text}, but ${from} gets only a part of the reply`
   const completedAt = context.graph.byEvent.get(completedIn ?? -1)?.event.at ?? ended.at
@@ -109,6 +108,7 @@ function followsLocalIo(request: Transit, { arrow }: Transit, { graph }: TextCon
 /** Formats the arrival of a reply, for a row of its own. */
 export function formatReply(call: DescribedCall, context: TextContext): string {
   const { to, name, requestText, replyText } = call
+  if (isConnect(call)) return `${call.from} is now connected to ${to}`
   const isAmbiguous = context.calls.some(
     (other) => other.name === name && other.requestText !== requestText,
   )
@@ -150,7 +150,8 @@ function describeGateway({ hitBy }: CallPart): string {
   return action?.type === 'answer' ? `; a gateway answers ${action.status}` : ''
 }
 
-function describePending({ isHit }: Transit): string {
+function describeUndelivered({ arrow, isHit, isAbandoned }: Transit): string {
+  if (isAbandoned) return `lost when ${arrow.from} goes down`
   return isHit ? 'still held back at the end' : 'still in flight at the end'
 }
 

@@ -12,6 +12,8 @@ export interface Transit {
   /** Its sending, and its delivery or loss. */
   readonly steps: readonly Step[]
   readonly isHit: boolean
+  /** Whether it was lost with its sender, for which the run has no event. */
+  readonly isAbandoned: boolean
 }
 
 /** The request, and the reply if one was sent. */
@@ -27,7 +29,7 @@ function findTransit(
   phase: CallPhase,
   { graph, findings }: Analysis,
 ): Transit {
-  const { at, sentIn, deliveredIn, restLostIn, hitBy } = call[phase]!
+  const { at, sentIn, deliveredIn, restLostIn, hitBy, isAbandoned = false } = call[phase]!
   const isReply = phase === 'reply'
   const send = call.sends[phase]
   const arrival = graph.byEvent.get(deliveredIn ?? -1)
@@ -48,6 +50,7 @@ function findTransit(
       ended: end ? { event: end.event.index, at: end.event.at } : null,
     },
     delivery,
+    isAbandoned,
     steps: [graph.byEvent.get(sentIn!), end].filter((step) => step !== undefined),
     // The plan may lose or delay a message itself. A fault may also hit only a part of a packet.
     isHit:

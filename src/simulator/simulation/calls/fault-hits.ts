@@ -4,6 +4,7 @@
 import { getOrCreate } from '../../data/collections.ts'
 import type { Fault } from '../../faults/fault.ts'
 import { faultTraits } from '../../faults/traits.ts'
+import type { Micros } from '../../kernel/time.ts'
 import type { Network } from '../../network/network.ts'
 import type { AnyMessage, Connection } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
@@ -62,6 +63,22 @@ export class FaultHits {
     if (bytes !== '') this.lastPackets.set(part, { packet, end: packetOffset + bytes.length })
     this.latest!.parts.push(part)
     part.hitBy ??= this.latest!.hitBy
+  }
+
+  /** Lists the parts that are not in flight, and that no sender is left to transmit. */
+  listAbandoned(now: Micros): CallPart[] {
+    // The error that fails a run also stops its node, but has lost nothing.
+    const isStopped = ({ isAlive, instance, incarnation }: ConnectionEnd) =>
+      !isAlive && incarnation <= (this.stops.get(instance.id)?.incarnation ?? -1)
+    const deadEnds = [...this.ends.values()].flat().filter(isStopped)
+    return deadEnds.flatMap(({ segments, inFlightCount, latestArrival, pinned, peer }) => {
+      // A segment that was answered with a reset is still counted as in flight.
+      const isLinkEmpty = pinned === null && latestArrival < now
+      return segments
+        .slice(isLinkEmpty ? 0 : inFlightCount)
+        .flatMap(({ payload, hasArrived }) => (hasArrived ? [] : (payload ?? [])))
+        .flatMap(({ message }) => this.transits.get(message)?.get(peer.instance.index)?.parts ?? [])
+    })
   }
 
   /** Called before any fault is applied. */

@@ -7,8 +7,8 @@ import { summarizeTest } from '../inline-summary.ts'
 function countSteps(summary: string, text: string): number {
   const rows = summary.split('\n').filter((row) => row.includes(text))
   return rows.reduce((total, row) => {
-    const [, count = 1, unit] = /\((\d+) (times|more like it)/.exec(row) ?? []
-    return total + Number(count) + Number(unit === 'more like it')
+    const [, count = 1, unit] = /\((\d+) (times|more)/.exec(row) ?? []
+    return total + Number(count) + Number(unit === 'more')
   }, 0)
 }
 
@@ -133,7 +133,7 @@ describe('a long run', { tags: 'slow' }, () => {
       await sim.sleep(ms(309))
       expect({ price: 25 }).toEqual({ price: 29 })
     })
-    expect(summary).toContain('count: 0 → 1 (58 more like it, also from b,')
+    expect(summary).toContain('count: 0 → 1 (58 more with variations, also from b,')
   })
 
   it('prints the first message after a restart', async () => {
@@ -251,4 +251,14 @@ it('lost messages are counted by the reason for their loss', async () => {
   })
   expect(countSteps(summary, 'recipient down)')).toBe(30)
   expect(countSteps(summary, 'partitioned)')).toBe(50)
+})
+
+it('the count of folded calls mentions their other values and recipients', async () => {
+  const summary = await summarizeTest(async (sim) => {
+    for (const id of ['b1', 'b2']) sim.node(id, (node) => node.onMessage(() => 'ok'))
+    for (let index = 0; index < 50; index++)
+      await sim.call(`b${1 + (index % 2)}`, { type: 'GET', key: 100 + index })
+    expect.fail()
+  })
+  expect(summary).toContain('more with variations, also to b2')
 })

@@ -3,16 +3,21 @@ import { expect, it } from 'vitest'
 import { catchFailure, runOnce } from '../../../inline/run-once.ts'
 
 it.each([
-  ['another node', 'monitor', 2],
-  ['its recipient', 'store', 0],
+  ['another node', 'monitor', 2, []],
+  ['its recipient', 'store', 0, []],
+  ['its recipient, amid equal messages', 'store', 0, [60, 160, 260, 360, 460]],
 ])(
   'a call is compared only without heartbeats at its recipient: %s',
-  async (_, peer, hintCount) => {
+  async (_, peer, hintCount, extraTimes) => {
     const { message } = await catchFailure(
       runOnce(
         async (sim) => {
           sim.node('monitor', (node) => node.onMessage(() => 'ok'))
-          sim.node('leader', (node) => setInterval(() => node.send(peer, { type: 'beat' }), 50))
+          sim.node('leader', (node) => {
+            const beat = () => node.send(peer, { type: 'beat' })
+            setInterval(beat, 50)
+            for (const time of extraTimes) setTimeout(beat, time)
+          })
           sim.node('store', (node) => {
             let isSet = false
             node.onMessage(({ type }: { type: string }) => (isSet ||= type === 'set'))

@@ -2,7 +2,7 @@ import { createServer, get, request as httpRequest, type RequestListener } from 
 import { connect } from 'node:net'
 import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib'
 import { expect, it } from 'vitest'
-import { ms, races, serviceFaults } from '../../../../src/engine.ts'
+import { constant, ms, races, serviceFaults } from '../../../../src/engine.ts'
 import { type Sim, type SimulatedOptions, simulated } from '../../../../src/entries/inline.ts'
 import type { CallFault } from '../../../../src/simulator/faults/fault.ts'
 import { inlineProgram } from '../../../programs/inline-programs.ts'
@@ -70,7 +70,7 @@ it('the events of a long stream share a row, except the last', { tags: 'slow' },
     await (await fetch('http://api/')).text()
     expect.fail()
   })
-  expect(text).toMatch(/first.*100 more like it.*last/s)
+  expect(text).toMatch(/first.*100 more with variations.*last/s)
   expect(text).not.toMatch(/"ee"|\\r\\n/)
 })
 
@@ -174,7 +174,7 @@ it('calls that overlap a delayed call are not folded', { tags: 'slow' }, async (
     },
     { faults: [races()] },
   )
-  expect(text).toMatch(/key: 101.*key: 102.*key: 103.*key: 104.*more like it/s)
+  expect(text).toMatch(/key: 101.*key: 102.*key: 103.*key: 104.*more with variations/s)
 })
 
 /** Selects the run with one fault, at the first call of a name from `test` to `api`. */
@@ -464,3 +464,56 @@ it.each([true, false])(
     expect(text.includes('from k1 to k2'), text).toBe(isAborted)
   },
 )
+
+it('the effect of a reply follows an earlier reply that has its own row', async () => {
+  const app = inlineProgram(`const first = fetch('http://api/first')
+    setTimeout(() => {
+      console.log('between')
+      Promise.all([first, fetch('http://api/second')]).then(() => console.log('complete'))
+    }, 10)`)
+  const text = await report(
+    async (sim) => {
+      serve(sim, (_, response) => setTimeout(() => response.end(), 20))
+      sim.node('app', app)
+      await sim.sleep(ms(100))
+      expect.fail()
+    },
+    { network: { latency: constant(ms(1)) } },
+  )
+  expect(text).toMatch(/GET \/second.*reply to step.*reply to step[^\n]*complete/s)
+})
+
+it('the end of a handshake has a row only if it has an effect', async () => {
+  const app = inlineProgram(`setTimeout(() => {
+    net.connect(80, 'api')
+    net.connect(80, 'api', () => console.log('open'))
+    setTimeout(() => console.log('between'), 35)
+  }, 5)`)
+  const text = await report(
+    async (sim) => {
+      serve(sim, () => {})
+      sim.node('app', app)
+      await sim.inject({ type: 'kill', node: 'api', lasts: ms(1) })
+      await sim.sleep(ms(100))
+      expect.fail()
+    },
+    { network: { latency: constant(ms(10)) } },
+  )
+  expect(text.match(/is now connected to api|reply to/g), text).toEqual(['is now connected to api'])
+})
+
+it("a program's equal timers are counted, and its fetch is located at the call", async () => {
+  const app =
+    inlineProgram(`for (const id of [1, 2]) setTimeout(() => console.log(id), 60); fetch('http://api/', {
+    signal: AbortSignal.timeout(400),
+  })`)
+  const text = await report(async (sim) => {
+    serve(sim, (_, response) => response.end())
+    sim.node('app', app)
+    await sim.sleep(ms(100))
+    expect.fail()
+  })
+  expect(text.match(/fires(?: \(2 timers\))?/g), text).toEqual(['fires (2 timers)'])
+  const [, line] = /fires.*(\(\S+:\d+\))/.exec(text)!
+  expect(/app calls api.*/.exec(text)![0]).toContain(line)
+})

@@ -1,3 +1,4 @@
+import { connect, createServer } from 'node:net'
 import { crash, ms, uniform } from 'lightcone'
 import type { Sim } from 'lightcone/inline'
 import { expect, it } from 'vitest'
@@ -20,4 +21,24 @@ it.each([
     { network: { latency: uniform(ms(1), ms(1)) } },
   )
   expect(summary).toMatch(rows)
+})
+
+it.each([
+  ['during the handshake', ms(5), ms(100), 'lost when app goes down'],
+  ['after its packet has left', ms(25), ms(1), 'still in flight at the end'],
+])('a connect whose sender crashes %s', async (_, time, rest, remark) => {
+  const summary = await summarizeTest(
+    async (sim: Sim) => {
+      sim.node('api', () => createServer().listen(80))
+      sim.node('app', () => {
+        connect(80, 'api')
+      })
+      await sim.sleep(time)
+      await sim.inject(crash('app', { lasts: ms(500) }))
+      await sim.sleep(rest)
+      expect.fail()
+    },
+    { network: { latency: uniform(ms(10), ms(10)) } },
+  )
+  expect(summary).toContain(`app connects to api (${remark})`)
 })
