@@ -49,6 +49,8 @@ const roundRowsMax = 18
 const overflowMax = 2
 /** This share of the rows goes to the end of a slice that is too long. */
 const sliceEndShare = 1 / 3
+/** An unfolded slice of real code may have this many more rows than the folded run. */
+const unfoldingRowsMax = 10
 
 export function selectRows(analysis: Analysis, limits: SelectionLimits): Selection {
   if (hasRealCode(analysis)) return selectForRealCode(analysis, limits)
@@ -60,7 +62,7 @@ export function selectRows(analysis: Analysis, limits: SelectionLimits): Selecti
 
 /**
  * A slice replaces the folded run only if it leaves out steps, and could be folded to as few rows.
- * It then gets all the room, because any of its steps may be the faulty one.
+ * It is unfolded if that adds few rows, because any of its steps may be the faulty one.
  */
 function selectForRealCode(analysis: Analysis, limits: SelectionLimits): Selection {
   const folded = foldRun(analysis, limits)
@@ -70,7 +72,9 @@ function selectForRealCode(analysis: Analysis, limits: SelectionLimits): Selecti
     omitted.length + sumBy(rows, ({ repetitions = [] }) => 1 + repetitions.length)
   const fits = sliced.omitted.length === 0
   const isShorter = fits && countUnfolded(sliced) < countUnfolded(folded)
-  return isShorter ? selectFromSlice(analysis, limits) : folded
+  if (!isShorter) return folded
+  const whole = selectFromSlice(analysis, limits)
+  return whole.rows.length <= folded.rows.length + unfoldingRowsMax ? whole : sliced
 }
 
 function selectFromSlice(

@@ -14,6 +14,7 @@ import {
   traceProperty,
 } from 'lightcone'
 import { expect, it } from 'vitest'
+import { summarizeTest } from '../inline-summary.ts'
 import { explainUnchanged } from '../stored-failures.ts'
 
 function report(settings): string {
@@ -106,3 +107,31 @@ it('the heading names the retries of a victim before those of other nodes', () =
     'n3 keeps sending',
   )
 })
+
+it.each([
+  [24, false],
+  [40, true],
+])(
+  'a slice of %i similar steps of async code is folded: %s',
+  { tags: 'slow' },
+  async (count, isFolded) => {
+    const summary = await summarizeTest(async (sim) => {
+      sim.node('noise', (node) => {
+        const state = { pings: 0 }
+        node.onMessage(() => state.pings++)
+        for (let nth = 0; nth < 50; nth++) node.send('noise', { type: 'abcdefgh'[nth % 8], nth })
+        return state
+      })
+      const clock = sim.node('clock', (node) => {
+        const state = { beats: 0 }
+        node.onMessage(() => setInterval(() => state.beats++, 2))
+        return state
+      })
+      sim.always(() => clock.value?.beats !== count)
+      sim.send('clock', { type: 'start' })
+      await sim.sleep(ms(200))
+    })
+    expect(summary).toContain('suffice')
+    expect(summary.includes('more like it'), summary).toBe(isFolded)
+  },
+)
