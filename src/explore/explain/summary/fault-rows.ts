@@ -72,7 +72,9 @@ function triggersFault({ event: { index, at } }: Step, { byEvent }: StepGraph): 
 }
 
 function isTargetOf(fault: Fault, { call, steps }: Row): boolean {
-  const parts = call ? [call.request, call.reply] : [steps[0]?.origin]
+  // The recipients of one broadcast share a row.
+  const copies = steps.filter(({ origin }) => origin?.step === steps[0]!.origin?.step)
+  const parts = call ? [call.request, call.reply] : copies.map(({ origin }) => origin)
   return fault.type === 'call' && parts.some((part) => part?.hitBy === fault)
 }
 
