@@ -14,6 +14,7 @@ import { getKeyName } from '../../../simulator/trace/state-changes.ts'
 import type { Analysis } from '../analysis.ts'
 import { getMessage } from '../effect-recorder.ts'
 import { listOwnSteps, type Row } from '../summary/row.ts'
+import { formatKind } from '../timeline/payload-text.ts'
 import { isUnixTime } from '../timeline/short-forms.ts'
 import {
   getDeparture,
@@ -72,7 +73,8 @@ export class RowKinds {
           changes.map(({ path }) => this.mask(getKeyName(path[0] ?? ''), node)),
         ),
       ),
-      kind === 'step' && joinDistinct(steps[0]?.sends.map(({ message }) => message.type) ?? []),
+      kind === 'step' &&
+        joinDistinct(steps[0]?.sends.map(({ message }) => formatKind(message)) ?? []),
     ].join('\n')
   }
 

@@ -35,6 +35,8 @@ const itemCounts = [16, 8, 4, 2, 1]
 /** Bounds the work on cyclic values. */
 const depthMax = 8
 
+const kindFields = ['kind', 'op', 'tag', 'method', 'action', 'cmd']
+
 /** A quoted line of JSON, or JSON by itself. */
 const jsonBody = /(?<=^[^'"{]* |^)(?:'([{[].*[}\]])\\n'|(?:\{"|\[["{[\d]).*[}\]])/
 /** A key that needs no quotes, another string, a separator, or a space. */
@@ -76,6 +78,16 @@ export function formatJsonAsMessage(text: string): string {
       return key ?? token.trim()
     })
   })
+}
+
+/** Names a message by its type or, if it was sent without one, by a field with the same purpose. */
+export function formatKind(message: AnyMessage): string {
+  const contents = getContents(message)
+  if (message.type !== 'message' || contents === message) return message.type
+  const kind = kindFields
+    .map((name) => Object(contents)[name])
+    .find((value) => typeof value === 'string' && /^[\w.:-]{1,40}$/.test(value))
+  return kind ?? message.type
 }
 
 export function formatShortMessage(message: unknown, limit: PayloadLimit): string {

@@ -21,7 +21,7 @@ import { formatEventSummary, formatRoundedTime, joinPhrases, truncateLine } from
 import { annotateReadings } from './clock-readings.ts'
 import { type Line, listDistinctRecipients } from './lines.ts'
 import { listLocalEffects, outputLength } from './local-effects.ts'
-import { shortenPayloads } from './payload-text.ts'
+import { formatKind, shortenPayloads } from './payload-text.ts'
 import { formatGiven, joinWithinLength } from './state-text.ts'
 import {
   contentLength,
@@ -261,7 +261,7 @@ export function formatSends(step: Step, context: TextContext): string {
   const isChecked = relevance.required.has(step) && findings.propertyReads.events.length > 0
   const length = isChecked ? context.messageLength : context.sentLength
   const byContent = groupBy(sends, ({ message }) =>
-    length === 0 ? message.type : formatContent(message),
+    length === 0 ? formatKind(message) : formatContent(message),
   )
   const groups = sortBy(byContent.values(), (copies) => -Number(isReply(copies)))
   let left = length
@@ -272,7 +272,7 @@ export function formatSends(step: Step, context: TextContext): string {
       .some((outcome) => shown.has(outcome) || folded?.has(outcome))
     const text =
       isShown || left <= length / 2
-        ? message.type
+        ? formatKind(message)
         : formatMessage(annotateReadings(message, step, context), left, abbreviate)
     left -= text.length
     const lost = copies.filter((send) => isLost(send, graph))

@@ -135,3 +135,30 @@ it('ids that keep their bytes in a buffer are told apart', async () => {
   })
   expect(summary.match(/<hex \w+>/g)).toEqual(['<hex 000000>', '<hex 000001>'])
 })
+
+it('a step that sends another kind of message is not folded', { tags: 'slow' }, async () => {
+  const summary = await summarizeTest(async (sim) => {
+    let count = 0
+    sim.node('peer', (node) => node.onMessage(() => {}))
+    sim.node('arbiter', (node) => {
+      setInterval(() => node.send('peer', { op: ++count === 20 ? 'granted' : 'busy', count }), 10)
+    })
+    await sim.sleep(ms(505))
+    expect.fail()
+  })
+  expect(summary).toMatch(/sends busy to peer \(\d+ more.*sends granted/s)
+})
+
+it.each([
+  [{ op: 'acquire' }, 'acquire'],
+  [{ kind: 'QUERY' }, 'QUERY'],
+  [{ type: 'put', op: 'add' }, 'put'],
+  [{ owner: 'x' }, 'message'],
+])('the sender of %j sends %s', async (message, name) => {
+  const summary = await summarizeTest(async (sim) => {
+    sim.node('peer', (node) => node.onMessage(() => expect.fail()))
+    sim.node('sender', (node) => node.send('peer', message))
+    await sim.sleep(ms(10))
+  })
+  expect(summary).toContain(`sends ${name} to peer`)
+})
