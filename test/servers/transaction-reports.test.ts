@@ -27,7 +27,7 @@ it('a long report has both reads of a lost update, and marks the writes that are
   const text = message.replace(/\n {9,}/g, ' ')
   expect(text.match(/→ 1 row \{balance: 0\}/g)).toHaveLength(2)
   expect(text.match(/set balance = 20 where id = 1 → UPDATE 1(?! \(later)/g)).toHaveLength(2)
-  expect(text).toContain('set balance = 40 where id = 1 → UPDATE 1 (later rolled back) (8 times')
+  expect(text).toMatch(/set balance = 40 where id = 1 \(8 times.* UPDATE 1 \(later rolled back\)/)
 })
 
 it('the preparation of a statement has a row if the plan counts it', async () => {

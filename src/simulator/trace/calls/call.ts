@@ -61,7 +61,7 @@ export interface CallPart {
   isSplit?: boolean
   /** Whether its sender has yet to write the rest of an HTTP body. */
   isUnfinished?: boolean
-  /** Whether its sender went down while it still had to transmit or retransmit it. */
+  /** Whether its sender went down while it still had to transmit or retransmit it. @internal */
   isAbandoned?: boolean
   /** Like `deliveredIn`, for its last byte on a socket. */
   completedIn?: number | null
