@@ -132,6 +132,6 @@ it.each([
       await sim.sleep(ms(200))
     })
     expect(summary).toContain('suffice')
-    expect(summary.includes('more like it'), summary).toBe(isFolded)
+    expect(summary.includes('more with variations'), summary).toBe(isFolded)
   },
 )
