@@ -273,7 +273,8 @@ describe('two programs that count in one fake', { tags: 'slow' }, () => {
       count('const ids = await db.list()\nawait db.replace([...ids, id])', { faults: [races()] }),
     )
     expect(message).toMatch(/a calls db: list\(\) → \[\] \(main.mjs:3\)/)
-    expect(message).toMatch(/b calls db: replace\(\["b"\]\).*\s+\(main.mjs:4\)/)
+    expect(message).toMatch(/a calls db: replace\(\["a"\]\).* \(main.mjs:4\)/)
+    expect(message).toContain('b calls db: replace(["b"]); db: ids[0]: "a" → "b"')
   })
 
   test('a repeated write fails, is saved, and passes once it is idempotent', async () => {
