@@ -73,8 +73,6 @@ export const getDescriber = (instance: object): NodeDescriber | undefined =>
 export class NodeDescriber implements EventDescriber {
   readonly state: StateObserver
   readonly code: CodeDescriber
-  /** False in a run that only supplies fields and logs. */
-  isDescribing = true
   /** What the node has printed, in a run that keeps its output. */
   readonly output: string[] = []
   /** The events that have been handled but not yet described, oldest first. */
@@ -274,8 +272,12 @@ export class NodeDescriber implements EventDescriber {
     return this.drafts.at(-1)?.changes ?? []
   }
 
+  /** False in a run that only supplies fields and logs. */
+  get isDescribing(): boolean {
+    return this.state.isComparing
+  }
+
   skipDescriptions(): void {
-    this.isDescribing = false
     this.state.isComparing = false
   }
 

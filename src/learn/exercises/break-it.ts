@@ -1,4 +1,4 @@
-import { annotateRun } from '../../explore/explain/causal-trace.ts'
+import { annotateRun } from '../../explore/explain/annotator.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
 import type { ConditionalFault, TimedFault } from '../../simulator/faults/fault.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'

@@ -1,8 +1,5 @@
-import {
-  type AnnotatedRun,
-  annotateRun,
-  type RecordedEvent,
-} from '../../explore/explain/causal-trace.ts'
+import { annotateRun } from '../../explore/explain/annotator.ts'
+import type { AnnotatedRun, RecordedEvent } from '../../explore/explain/causal-trace.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'

@@ -1,5 +1,6 @@
 import { createSummaryDiagram } from '../../explore/diagram/summary-diagram.ts'
-import { annotateRun, type RecordedEvent } from '../../explore/explain/causal-trace.ts'
+import { annotateRun } from '../../explore/explain/annotator.ts'
+import type { RecordedEvent } from '../../explore/explain/causal-trace.ts'
 import { investigate } from '../../explore/explain/investigation.ts'
 import { captionStyle, createSummary, reportStyle } from '../../explore/explain/summary/summary.ts'
 import { formatSummaryBody } from '../../explore/explain/summary/summary-text.ts'

@@ -2,7 +2,8 @@
 // logs. States are always read around the steps of the report, and after the other events until a
 // budget is spent.
 
-import { annotateRun, handlerKinds } from '../../explore/explain/causal-trace.ts'
+import { annotateRun } from '../../explore/explain/annotator.ts'
+import { handlerKinds } from '../../explore/explain/causal-trace.ts'
 import { removeColors } from '../../explore/explain/event-text.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import {

@@ -17,7 +17,7 @@ import {
 } from '../../../src/engine.ts'
 import { renderDiagram } from '../../../src/explore/diagram/text.ts'
 import { createTraceDiagram } from '../../../src/explore/diagram/trace-diagram.ts'
-import { annotateRun } from '../../../src/explore/explain/causal-trace.ts'
+import { annotateRun } from '../../../src/explore/explain/annotator.ts'
 import { mermaidDiagram } from '../../../src/simulator/trace/exporters/mermaid.ts'
 
 const talker = defineNode<object, { type: 'hello'; sentAt: number }, object, 'talk'>('talker', {

@@ -9,7 +9,7 @@ import {
   scenario,
   simulate,
 } from '../../../src/engine.ts'
-import { annotateRun } from '../../../src/explore/explain/causal-trace.ts'
+import { annotateRun } from '../../../src/explore/explain/annotator.ts'
 import { inlineProgram } from '../inline-programs.ts'
 
 /** Lists what a program does with its files, without source lines. Each disk access takes 1 ms. */

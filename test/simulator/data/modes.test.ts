@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { formatFailureJson } from '../../../src/corpus/failure-json.ts'
 import * as lightcone from '../../../src/engine.ts'
-import { annotateRun } from '../../../src/explore/explain/causal-trace.ts'
+import { annotateRun } from '../../../src/explore/explain/annotator.ts'
 import { recordRun } from '../../../src/explore/recording/recording.ts'
 import { Rewinder } from '../../../src/explore/recording/rewinder.ts'
 import { failureFormat, parseFailure } from '../../../src/explore/replay/failure-record.ts'

@@ -93,10 +93,15 @@ function hasInterleavedPeriod(series: readonly Call[]): boolean {
   )
 }
 
-/** Names the first call that the run makes without its faults, and makes less often with them. */
-export function describeMissingCall(analysis: Analysis): string[] {
-  const { calls, baseline, graph } = analysis
+/** Describes how the faults of a run have changed its calls. */
+export function describeCallDifferences(analysis: Analysis): string[] {
   const periodic = findPeriodicNodes(analysis)
+  return [...describeChangedCall(analysis, periodic), ...describeMissingCall(analysis, periodic)]
+}
+
+/** Names the first call that the run makes without its faults, and makes less often with them. */
+function describeMissingCall(analysis: Analysis, periodic: ReadonlySet<string>): string[] {
+  const { calls, baseline, graph } = analysis
   const end = graph.steps.at(-1)!.event.at
   const getName = ({ to, name, variant }: Call) => `${to} ${name} ${variant}`
   const isWork = (call: Call) => isExchange(call) && !call.isHandshake && call.outcome !== 'empty'
@@ -127,9 +132,8 @@ export function describeMissingCall(analysis: Analysis): string[] {
 }
 
 /** Names the first call that the run repeats only with its faults, or that gets another reply. */
-export function describeChangedCall(analysis: Analysis): string[] {
+function describeChangedCall(analysis: Analysis, periodic: ReadonlySet<string>): string[] {
   const { calls, baseline, graph } = analysis
-  const periodic = findPeriodicNodes(analysis)
   const faultTime = graph.steps.find(isFaultStep)?.event.at ?? Infinity
   const expected = groupBy(baseline.calls.filter(isExchange), identify)
   const counts = new Map<string, number>()

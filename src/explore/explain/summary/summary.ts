@@ -11,7 +11,7 @@ import { formatFinalStates } from '../final-states.ts'
 import type { HistoryEvidence } from '../history-evidence.ts'
 import { listStuckNodes } from '../timeline/anchors.ts'
 import type { Detail } from '../timeline/text-context.ts'
-import { describeChangedCall, describeMissingCall } from './baseline.ts'
+import { describeCallDifferences } from './baseline.ts'
 import { describeDepartures } from './departure-rows.ts'
 import { describeComparison, describeUnhandledEvent, describeWaits } from './ending.ts'
 import { mergeRows } from './merged-rows.ts'
@@ -170,8 +170,7 @@ function listEnding(
   return [
     ...describeComparison(thrown),
     ...describeUnhandledEvent(thrown),
-    ...describeChangedCall(analysis),
-    ...describeMissingCall(analysis),
+    ...describeCallDifferences(analysis),
     ...describeWaits(analysis, violation.stack === undefined ? null : thrower),
     ...sortBy(states, rank).map(({ id, text }) => `${id} ends with ${text}`),
   ]
