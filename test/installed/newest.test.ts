@@ -64,6 +64,14 @@ it('a further process takes runs of an inline test', () => {
   expect(listOutcomes('jobs.test')).toEqual(['passed'])
 })
 
+it('reports give the source lines of methods and handlers', () => {
+  consumer.copy('test/installed/source-lines.ts.txt', 'my tests/source-lines.test.ts')
+  expect(listOutcomes('source-lines')).toEqual([
+    expect.stringContaining('(onIncrement, source-lines.test.ts:17)'),
+    expect.stringMatching(/gets increment .*source-lines\.test\.ts:36\)/),
+  ])
+})
+
 describe('fast-check', () => {
   it("passes the guide's tests, and finds the bug that it plants", () => {
     const [correct, buggy] = extractExamples(

@@ -3,12 +3,10 @@ import { isAbsolute } from 'node:path'
 import { isInstalled } from '../../compiler/files.ts'
 import { toFilePath } from '../../corpus/caller.ts'
 import { formatLocation } from '../../simulator/kernel/stack-frames.ts'
-import { applyInlineMap } from '../loader/function-locations.ts'
+import { applySourceMap, type ParsedScript } from '../loader/script-positions.ts'
 import { libraryRoot } from '../package-paths.ts'
 import type { DebugSession } from './debug-session.ts'
 import { ScriptOutline } from './entry-points.ts'
-
-type ParsedScript = Debugger.ScriptParsedEventDataType
 
 export type ScriptFilter = (path: string, scriptId: string) => boolean
 
@@ -64,7 +62,7 @@ export class UserScript {
   formatSource(offset: number): string {
     const { lineNumber, columnNumber = 0 } = this.toLocation(offset)
     const generated = { line: lineNumber + 1, column: columnNumber + 1 }
-    const { line } = applyInlineMap(this.parsed.sourceMapURL, generated) ?? generated
+    const { line } = applySourceMap(this.parsed, generated) ?? generated
     return formatLocation(this.path.replaceAll('\\', '/'), line)
   }
 }

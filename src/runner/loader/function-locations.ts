@@ -1,7 +1,6 @@
 import { type Runtime, Session } from 'node:inspector'
-import { SourceMap } from 'node:module'
-import { fileURLToPath } from 'node:url'
-import type { Position } from '../../compiler/source-map.ts'
+import { toFilePath } from '../../corpus/caller.ts'
+import { applySourceMap, type ParsedScript } from './script-positions.ts'
 import { createLocationFormatter } from './source-locations.ts'
 import { findSourcePosition } from './stack-traces.ts'
 
@@ -17,7 +16,7 @@ export interface SourceLocator {
 /** Finds the source location of a function. V8 exposes it only through the inspector. */
 export function createSourceLocator(): SourceLocator {
   const session = new Session()
-  const scripts = new Map<string, { url: string; sourceMapURL?: string | undefined }>()
+  const scripts = new Map<string, ParsedScript>()
   const formatLocation = createLocationFormatter()
 
   session.connect()
@@ -60,12 +59,12 @@ export function createSourceLocator(): SourceLocator {
     delete globals.lightconeHandler
     for (let level = 0; level < depth; level++) objectId = findWrapped(objectId)
     const found = getInternal(objectId, '[[FunctionLocation]]')?.value as Location | undefined
-    const { url, sourceMapURL } = scripts.get(found?.scriptId ?? '') ?? {}
-    if (!found || !url) return null
-    const path = url.startsWith('file:') ? fileURLToPath(url) : url
+    const script = scripts.get(found?.scriptId ?? '')
+    if (!found || !script?.url) return null
+    const path = toFilePath(script.url)
     const generated = { line: found.lineNumber + 1, column: found.columnNumber + 1 }
     const { line, column } =
-      applyInlineMap(sourceMapURL, generated) ?? findSourcePosition(path, generated)
+      applySourceMap(script, generated) ?? findSourcePosition(path, generated)
     return formatLocation(path, line - 1, column - 1)
   }
 
@@ -74,19 +73,6 @@ export function createSourceLocator(): SourceLocator {
   }
 
   return { locate, close }
-}
-
-/** Test runners compile the user's files, and embed the source map as a data URL. */
-export function applyInlineMap(
-  url: string | undefined,
-  { line, column }: Position,
-): Position | null {
-  if (!url?.startsWith('data:')) return null
-  const json = Buffer.from(url.slice(url.indexOf(',') + 1), 'base64').toString()
-  const entry = new SourceMap(JSON.parse(json)).findEntry(line - 1, column - 1)
-  return 'originalLine' in entry
-    ? { line: entry.originalLine + 1, column: entry.originalColumn + 1 }
-    : null
 }
 
 interface Location {

@@ -1,6 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { runInThisContext } from 'node:vm'
 import { afterAll, describe, expect, it } from 'vitest'
 import { createSourceLocator } from '../../../src/runner/loader/function-locations.ts'
 import { loadScenario } from '../../../src/runner/loader/scenario-loader.ts'
@@ -53,6 +55,19 @@ describe('SourceLocator', () => {
       expect(line).toBeGreaterThan(0)
       expect(basename(lines.locate(on.get(type))!)).toBe(`echo.ts:${line}`)
     }
+    lines.close()
+  })
+
+  it("applies vitest's source map only to the script that vitest compiled", {
+    tags: 'slow',
+  }, () => {
+    const filename = fileURLToPath(import.meta.url)
+    const compiled = () => 1
+    const line = readFileSync(filename, 'utf8').split('const compiled')[0]!.split('\n').length
+    const plain = runInThisContext(`${'\n'.repeat(line - 1)}() => 1`, { filename })
+    const lines = createSourceLocator()
+    for (const each of [compiled, plain])
+      expect(basename(lines.locate(each)!)).toBe(`function-locations.test.ts:${line}`)
     lines.close()
   })
 
