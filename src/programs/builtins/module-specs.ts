@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url'
 import util from 'node:util'
 import { crypto, PURE_CRYPTO_EXPORTS } from '../crypto/crypto.ts'
 import { currentProcess, perProcess, unsupported } from '../emulated-process.ts'
+import { fileConstants } from '../files/file-constants.ts'
 import { fs } from '../files/fs.ts'
 import { fsPromises } from '../files/fs-promises.ts'
 import { Agent } from '../http/agent.ts'
@@ -108,6 +109,7 @@ export const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
     overrides: () => ({ isPrimary: true, isMaster: true, isWorker: false }),
     advice: USE_NODES_ADVICE,
   },
+  constants: { overrides: () => fileConstants },
   crypto: {
     overrides: () => crypto,
     pure: PURE_CRYPTO_EXPORTS,

@@ -1,6 +1,5 @@
 // `process`, `node:os` and `node:path` as a simulated program sees them.
 
-import { constants as fileConstants } from 'node:fs'
 import { METHODS } from 'node:http'
 import { constants } from 'node:os'
 import { posix } from 'node:path'
@@ -14,6 +13,7 @@ import {
   unsupported,
 } from '../emulated-process.ts'
 import { callSync } from '../files/dispatch.ts'
+import { fileConstants } from '../files/file-constants.ts'
 import { getOpenFiles } from '../files/open-files.ts'
 import type { LaunchConfig } from '../launch.ts'
 import type { Handle } from '../loop/handle-ref.ts'

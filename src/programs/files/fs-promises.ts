@@ -7,6 +7,7 @@ import { consumers } from '../builtins/streams.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { share } from '../realm/patches.ts'
 import { callWithPromise, fsOperations } from './dispatch.ts'
+import { fileConstants } from './file-constants.ts'
 import { createReadStream, createWriteStream } from './file-streams.ts'
 
 /** Calls an `fs` operation, first buffering its data if that is a stream or iterable. */
@@ -84,6 +85,7 @@ const pathOperationNames = Object.keys(fsOperations).filter(
 
 /** `node:fs/promises`. */
 export const fsPromises = {
+  constants: fileConstants,
   ...fromKeys(
     pathOperationNames,
     (name) =>

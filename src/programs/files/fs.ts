@@ -1,9 +1,9 @@
-import { constants } from 'node:fs'
 import { promisify } from 'node:util'
 import { requireFunction, toCallbackArgs } from '../builtins/callbacks.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { Dir } from './directory-operations.ts'
 import { callSync, callWithCallback, callWithPromise, fsOperations } from './dispatch.ts'
+import { fileConstants } from './file-constants.ts'
 import { createReadStream, createWriteStream, ReadStream, WriteStream } from './file-streams.ts'
 import { watch } from './file-watcher.ts'
 import { getOpenFiles, type Path } from './open-files.ts'
@@ -32,10 +32,11 @@ function createExports(name: string): [string, unknown][] {
 /** `node:fs`. */
 export const fs = {
   ...Object.fromEntries(Object.keys(fsOperations).flatMap(createExports)),
-  F_OK: constants.F_OK,
-  R_OK: constants.R_OK,
-  W_OK: constants.W_OK,
-  X_OK: constants.X_OK,
+  constants: fileConstants,
+  F_OK: fileConstants.F_OK,
+  R_OK: fileConstants.R_OK,
+  W_OK: fileConstants.W_OK,
+  X_OK: fileConstants.X_OK,
   Dir,
   Dirent,
   Stats,

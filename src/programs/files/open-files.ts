@@ -1,12 +1,12 @@
-import { constants } from 'node:fs'
 import { posix } from 'node:path'
 import { currentProcess, type EmulatedProcess, perProcess } from '../emulated-process.ts'
 import { createCodedError, createFileError, createInvalidArgTypeError } from '../system-error.ts'
+import { fileConstants } from './file-constants.ts'
 import { type Entry, Inode } from './inode.ts'
 import type { Volume } from './volume.ts'
 import { suggestWorkingDirectory } from './working-directory-hint.ts'
 
-const { O_APPEND, O_CREAT, O_DSYNC, O_EXCL, O_RDWR, O_SYNC, O_TRUNC, O_WRONLY } = constants
+const { O_APPEND, O_CREAT, O_DSYNC, O_EXCL, O_RDWR, O_SYNC, O_TRUNC, O_WRONLY } = fileConstants
 
 export type Path = string | Buffer | URL
 
