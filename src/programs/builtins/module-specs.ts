@@ -1,6 +1,6 @@
 // Says which members of each built-in module are emulated, and which are passed through.
 
-import { pathToFileURL } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import util from 'node:util'
 import { crypto, PURE_CRYPTO_EXPORTS } from '../crypto/crypto.ts'
 import { currentProcess, perProcess, unsupported } from '../emulated-process.ts'
@@ -68,6 +68,13 @@ function createFactory(target: new (...args: never[]) => object): AnyFunction {
   return function make(...args) {
     return new target(...args)
   }
+}
+
+type FileUrlConverter = (url: string | URL, options?: { windows?: boolean }) => unknown
+
+/** Node's own default depends on the host. */
+function withPosixDefault(convert: FileUrlConverter): FileUrlConverter {
+  return (url, options) => convert(url, { windows: options?.windows ?? false })
 }
 
 function warnOfIgnoredHooks(feature: string): void {
@@ -220,9 +227,13 @@ export const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
   },
   tty: { overrides: () => ({ isatty: () => false }), advice: 'there is no terminal' },
   url: {
-    overrides: () => ({
+    overrides: ({ fileURLToPathBuffer }) => ({
+      fileURLToPath: withPosixDefault(fileURLToPath),
+      ...(typeof fileURLToPathBuffer === 'function' && {
+        fileURLToPathBuffer: withPosixDefault(fileURLToPathBuffer as FileUrlConverter),
+      }),
       pathToFileURL: (file: string) =>
-        pathToFileURL(file.startsWith('/') ? file : path.resolve(file)),
+        pathToFileURL(file.startsWith('/') ? file : path.resolve(file), { windows: false }),
     }),
     pure: /./,
   },

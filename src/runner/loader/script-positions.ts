@@ -13,7 +13,7 @@ interface VitestWorker {
   }
 }
 
-/** Returns `null` if the script has no source map. */
+/** Returns `null` if no source map covers the position. */
 export function applySourceMap(script: ParsedScript, { line, column }: Position): Position | null {
   const payload = readInlineMap(script) ?? findVitestMap(script)
   if (payload === undefined) return null
@@ -30,7 +30,7 @@ function readInlineMap({ sourceMapURL: url }: ParsedScript): SourceMapPayload | 
 
 /** vitest 5 embeds a map in its script only under a debugger. */
 function findVitestMap({ url, startColumn }: ParsedScript): SourceMapPayload | undefined {
-  // vitest's wrapper starts before column 0. Node or a program may have loaded the same file too.
+  // Node or a program may have loaded the same file. Only vitest's copy starts before column 0.
   if (startColumn >= 0) return undefined
   const { __vitest_worker__: worker } = globalThis as { __vitest_worker__?: VitestWorker }
   return worker?.evaluatedModules?.getModuleSourceMapById?.(toFilePath(url).replaceAll('\\', '/'))
