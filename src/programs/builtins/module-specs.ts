@@ -77,6 +77,13 @@ function withPosixDefault(convert: FileUrlConverter): FileUrlConverter {
   return (url, options) => convert(url, { windows: options?.windows ?? false })
 }
 
+function toFileUrl(file: string): URL {
+  const absolute = path.resolve(file)
+  // Node 20 for Windows would add a second slash.
+  if (absolute === '/') return new URL('file:///')
+  return pathToFileURL(file.endsWith('/') ? `${absolute}/` : absolute, { windows: false })
+}
+
 function warnOfIgnoredHooks(feature: string): void {
   currentProcess().gaps.warn(
     feature,
@@ -232,8 +239,7 @@ export const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
       ...(typeof fileURLToPathBuffer === 'function' && {
         fileURLToPathBuffer: withPosixDefault(fileURLToPathBuffer as FileUrlConverter),
       }),
-      pathToFileURL: (file: string) =>
-        pathToFileURL(file.startsWith('/') ? file : path.resolve(file), { windows: false }),
+      pathToFileURL: toFileUrl,
     }),
     pure: /./,
   },

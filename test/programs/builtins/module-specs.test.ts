@@ -18,10 +18,14 @@ describe('file URLs have Linux paths on every host', () => {
     ["url.fileURLToPath('file:///C:/a', { windows: true })", 'C:\\a'],
     ["url.pathToFileURL('/app/a b')", 'file:///app/a%20b'],
     ["url.pathToFileURL('wal')", 'file:///data/wal'],
+    ["url.pathToFileURL('./')", 'file:///data/'],
+    ["url.pathToFileURL('/app/')", 'file:///app/'],
+    ["url.pathToFileURL('/')", 'file:///'],
     ["(await import(url.pathToFileURL('/app/other.mjs').href)).default", '7'],
   ])('%s', ([expression, result]) => expect(evaluate(expression)).toEqual([result]))
 
-  test.runIf('fileURLToPathBuffer' in url)('fileURLToPathBuffer', () =>
-    expect(evaluate('url.fileURLToPathBuffer(import.meta.url)')).toEqual(['/app/main.mjs']),
-  )
+  test('fileURLToPathBuffer, which exists only if the host has it', () => {
+    const result = 'fileURLToPathBuffer' in url ? '/app/main.mjs' : 'undefined'
+    expect(evaluate('url.fileURLToPathBuffer?.(import.meta.url)')).toEqual([result])
+  })
 })
