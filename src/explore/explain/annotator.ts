@@ -216,6 +216,16 @@ class Annotator implements Interceptor {
     }
   }
 
+  boot(_instance: NodeInstance, proceed: () => void): void {
+    try {
+      proceed()
+    } catch (error) {
+      // The node crashes next, and what that does to its files is not a part of its start.
+      this.annotateUpTo(this.simulation.journal!.length)
+      throw error
+    }
+  }
+
   beforeStep(instance: NodeInstance, input: StepInput): void {
     if (input.type === 'crash') this.recordLostWork(instance)
     if (!this.comparer.hasBase(instance)) return

@@ -23,7 +23,7 @@ export function listSends(calls: readonly Call[]): NamedSend[] {
   const sends: NamedSend[] = []
   for (const call of calls) {
     const { from, to, name, nth, request, reply } = call
-    if (isLocal(call) && !request.heldFor && !reply?.heldFor && !request.diskError) continue
+    if (isLocal(call) && !request.hitBy && !reply?.hitBy) continue
     sends.push({ from, to, name, nth, phase: 'request', at: request.at })
     if (reply !== null) sends.push({ from, to, name, nth, phase: 'reply', at: reply.at })
   }

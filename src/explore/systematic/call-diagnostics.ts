@@ -22,7 +22,8 @@ export function isAboutUntestedCalls({ code, subject }: Diagnostic): boolean {
 }
 
 /** An in-memory fake that is not a node makes no calls, so its order never varies. */
-export function describeMissingTraffic(calls: readonly Call[]): Diagnostic[] {
+export function describeMissingTraffic(allCalls: readonly Call[]): Diagnostic[] {
+  const calls = allCalls.filter(({ protocol }) => protocol !== 'disk')
   if (!calls.some(isLocal) || calls.some(({ from, to }) => from !== to)) return []
   const advice =
     'Make an in-memory fake a node with sim.fake, and call async methods of its result (see docs/fakes.md).'

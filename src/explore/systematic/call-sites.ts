@@ -109,7 +109,9 @@ export function listWorkload(calls: readonly Call[], scenario: Scenario): Call[]
 /** Lists the writes after the first of each site. Sites take turns, so none holds up the others. */
 export function listLaterWrites(sites: ReadonlyMap<string, readonly Call[]>): Call[] {
   const isWrite = (call: Call) =>
-    (call.expectsReply || call.protocol === 'file') && getLayer(call) === 0 && !isRead(call)
+    call.protocol === 'file' ||
+    call.protocol === 'disk' ||
+    (call.expectsReply && getLayer(call) === 0 && !isRead(call))
   const entries = [...sites.values()].flatMap(([, ...later]) => [
     ...later.filter(isWrite).slice(0, laterWritesMax).entries(),
   ])

@@ -1,7 +1,11 @@
 import type { CallAction, Fault } from '../../simulator/faults/fault.ts'
 import type { FaultGenerator } from '../../simulator/faults/generator.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
-import { type FailureMode, serviceKinds } from '../../simulator/simulation/calls/service-kinds.ts'
+import {
+  type FailureMode,
+  serviceKinds,
+  stopsCaller,
+} from '../../simulator/simulation/calls/service-kinds.ts'
 import type { CallFaultModel } from '../../simulator/simulation/calls/service-model.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Call, isLocal } from '../../simulator/trace/calls/call.ts'
@@ -40,7 +44,7 @@ export class ChaosModel implements CallFaultModel {
     const { kind, phase, target, duration, losesUnsynced } = mode
     const timeLeft = this.end - call[phase]!.at - 1
     if (timeLeft <= 0 || mode.before) return null
-    if (isLocal(call)) return null
+    if (isLocal(call) && !(call.protocol === 'disk' && stopsCaller(mode))) return null
     if (call.protocol === 'file' && !serviceKinds[kind].hitsFiles) return null
     // The modes of `kill` already give a crash with a random outcome.
     if (kind === 'crash' && !(losesUnsynced && this.fileWriters.has(call[target]))) return null

@@ -41,7 +41,7 @@ export function listPossibleFaults(
     const action = model.createAction(call, phase === mode.phase ? mode : { ...mode, phase })
     if (action === null) continue
     const placed = atCall(call, phase, action, mode.after).fault
-    const fault = mode.before ? { ...placed, before: true } : placed
+    const fault = mode.before || call.protocol === 'disk' ? { ...placed, before: true } : placed
     faults.push({ fault, at, effect: JSON.stringify(identifyEffect(fault, call, at)), model })
   }
   return faults

@@ -56,6 +56,8 @@ const stages = {
   overlap: { pool: 'overlaps', rank: 1 },
   /** A later write of a site, once it has taken effect. */
   laterWrite: { pool: 'writes', rank: 1 },
+  /** The first disk change of a site. */
+  diskChange: { pool: 'links', rank: 1 },
   /** A wake-up for a timer. */
   wakeUp: { pool: 'overlaps', rank: 1 },
   /** A site that only a fault reveals. */
@@ -126,8 +128,18 @@ export class TrialPlanner {
 
   /** @param calls Those of the run without faults. */
   addSingleFaults(calls: readonly Call[]): void {
-    this.addCalls(calls.filter(({ protocol }) => protocol !== 'timer'))
+    this.addCalls(calls.filter(({ protocol }) => protocol !== 'timer' && protocol !== 'disk'))
     this.addWakeUps(calls.filter(({ protocol }) => protocol === 'timer'))
+    this.addDiskChanges(calls.filter(({ protocol }) => protocol === 'disk'))
+  }
+
+  private addDiskChanges(calls: readonly Call[]): void {
+    const sites = groupBySite(calls)
+    for (const [site, [first]] of sites) {
+      this.knownSites.add(site)
+      this.addTrials('diskChange', first!, basicModes)
+    }
+    for (const call of listLaterWrites(sites)) this.addFaultsAfterEffect(call)
   }
 
   /** A wake-up has a variant if another timer is due soon after it. Of the others, one is enough. */
@@ -201,7 +213,7 @@ export class TrialPlanner {
       else if (site === parent.site && basicModes.includes(mode))
         this.addTrials('retry', call!, retryModes, parent)
       else if (isLoss && call!.isHandshake) this.addTrials('reconnection', call!, [mode], parent)
-      else if (mode.kind === 'drop' && pairsAllSites)
+      else if (mode.kind === 'drop' && pairsAllSites && call!.protocol !== 'disk')
         this.addTrials('following', call!, firstModes, parent)
     }
   }

@@ -1,5 +1,6 @@
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import type { Notice } from '../../simulator/node/event-describer.ts'
+import type { DiskChange } from '../../simulator/trace/calls/names.ts'
 import type { ContentChange, Inode, NameChange } from '../files/inode.ts'
 import type { IoSteps } from '../files/io-steps.ts'
 import { type Action, type EventNotes, type EventRef, formatAction } from './event-notes.ts'
@@ -30,6 +31,8 @@ interface RunningCall extends WritingCall {
   shortWrite?: string
   /** Whether the disk has only pretended to sync. */
   isSyncIgnored?: boolean
+  /** Whether a fault stops it right before a change. */
+  isInterrupted?: boolean
 }
 
 /** A commit or an `fsyncSync`, which returns within its event although it ends later. */
@@ -66,6 +69,8 @@ export class FileActivity {
   /** The `fs` call that has made the latest step. */
   private latest: RunningCall | null = null
   private blockingSyncs: BlockingCall[] = []
+  /** What a fault has hit that stops the program right before a change. */
+  private interruption: { readonly at: Micros; readonly lines: string[] } | null = null
   /** The missing files that packages have looked for at any start, and when the first did. */
   private probes: { readonly at: Micros; readonly paths: Set<string> } | undefined
 
@@ -102,7 +107,8 @@ export class FileActivity {
       this.notes.started.push({ ...action, text: `starts ${name}('${paths.join("', '")}')` })
     const report = (outcome: string) => {
       this.linkToWriters(call)
-      const ended = { ...action, text: action.text + outcome, isFileCall: true }
+      const text = call.isInterrupted ? action.text : action.text + outcome
+      const ended = { ...action, text, isFileCall: true }
       this.writes.noteAction(call, ended, this.getTime())
       if (isSync) this.notes.addEffect(ended)
       else this.notes.addCause(ended)
@@ -115,7 +121,8 @@ export class FileActivity {
         const step = steps.next()
         if (!step.done) {
           this.inProgress.add(action)
-          if (!isSync && changeCount === 0 && call.changeCount > 0 && step.value === 'write')
+          if (!isSync && call.isInterrupted) report('')
+          else if (!isSync && changeCount === 0 && call.changeCount > 0 && step.value === 'write')
             report(' opens the file, which is empty until the write')
           return step
         }
@@ -248,6 +255,16 @@ export class FileActivity {
     if (this.latest) this.writes.noteDisturbance(this.latest)
   }
 
+  /** Notes that a fault stops the running call right before a change. Call it before blocking. */
+  noteInterruption(change: DiskChange): void {
+    const { running } = this
+    if (running === null) return
+    running.isInterrupted = true
+    this.writes.noteDisturbance(running)
+    const line = `interrupts ${formatAction(running.action)} before it can ${change} the file, so nothing from there on took effect`
+    this.interruption = { at: this.getTime(), lines: [...this.describeInProgress(), line] }
+  }
+
   /** Notes that the running call has written to a file that is open for appending. */
   noteAppend(): void {
     if (this.running?.write) this.running.write.isAppend = true
@@ -320,7 +337,20 @@ export class FileActivity {
 
   /** Says which calls a crash has hit. */
   takeInterrupted(now: Micros): string[] {
-    const calls = this.listInProgress().map((call) => `interrupts ${call}`)
+    const { interruption } = this
+    const lines = interruption?.at === now ? interruption.lines : this.describeUnfinished(now)
+    this.interruption = null
+    this.blockingSyncs = []
+    this.writes.noteCrash(now)
+    return lines
+  }
+
+  private describeInProgress(): string[] {
+    return this.listInProgress().map((call) => `interrupts ${call}`)
+  }
+
+  private describeUnfinished(now: Micros): string[] {
+    const calls = this.describeInProgress()
     const blocked = this.blockingSyncs.find(({ endsAt }) => endsAt > now)
     if (blocked) {
       const verb =
@@ -329,8 +359,6 @@ export class FileActivity {
           : 'interrupts'
       calls.push(`${verb} ${formatAction(blocked.action)}, so nothing after that call took effect`)
     }
-    this.blockingSyncs = []
-    this.writes.noteCrash(now)
     return calls
   }
 

@@ -8,6 +8,7 @@ import { createCodedError, createFileError } from '../system-error.ts'
 import type { Inode } from './inode.ts'
 import { getOpenFiles, type Path, pathToString } from './open-files.ts'
 import { Dirent, Stats } from './stats.ts'
+import type { NamedFile } from './volume.ts'
 
 type Options =
   | Partial<Record<'recursive' | 'force' | 'withFileTypes' | 'bigint' | 'throwIfNoEntry', boolean>>
@@ -104,9 +105,9 @@ function throwOnIoError(syscall: string, path?: Path): void {
     throw createFileError('EIO', syscall, path && pathToString(path))
 }
 
-function truncate(inode: Inode, size: number): void {
+function truncate(file: NamedFile, size: number): void {
   throwOnIoError('ftruncate')
-  getOpenFiles().volume.truncate(inode, Math.max(0, size))
+  getOpenFiles().volume.truncate(file, Math.max(0, size))
 }
 
 function rm(path: Path, options: Options): void {
@@ -208,8 +209,7 @@ export const metadataWrites = {
   truncate(path: Path, size = 0): void {
     const { inode } = getOpenFiles().resolveExisting(path, 'open')
     if (inode.kind === 'directory') throw createFileError('EISDIR', 'open', pathToString(path))
-    truncate(inode, size)
+    truncate({ inode, path: pathToString(path) }, size)
   },
-  ftruncate: (fd: number, size = 0) =>
-    truncate(getOpenFiles().getOpenFile(fd, 'ftruncate').inode, size),
+  ftruncate: (fd: number, size = 0) => truncate(getOpenFiles().getOpenFile(fd, 'ftruncate'), size),
 }

@@ -134,7 +134,7 @@ class OpenFiles {
       Object.assign(this.volume.create(entry, 'file', 'open'), { mode: mode & 0o755 })
     if (inode.kind === 'directory' && flags & (O_WRONLY | O_RDWR))
       throw createFileError('EISDIR', 'open', pathToString(path))
-    if (flags & O_TRUNC && entry.inode) this.volume.truncate(inode, 0)
+    if (flags & O_TRUNC && entry.inode) this.volume.truncate({ inode, path: pathToString(path) }, 0)
     return this.addDescriptor(inode, flags, pathToString(path))
   }
 
@@ -182,7 +182,7 @@ class OpenFiles {
     if (!(flags & (O_WRONLY | O_RDWR))) throw createFileError('EBADF', 'write')
     if (inode === this.nullDevice) return { count: bytes.length, needsSync: false }
     const offset = flags & O_APPEND ? inode.contents.size : position < 0 ? file.position : position
-    const count = this.volume.write(inode, offset, bytes)
+    const count = this.volume.write(file, offset, bytes)
     if (flags & O_APPEND) currentProcess().describer?.files.noteAppend()
     if (position < 0) file.position = offset + count
     return { count, needsSync: (flags & (O_SYNC | O_DSYNC)) !== 0 }

@@ -5,7 +5,9 @@ import { epoch } from '../../simulator/kernel/epoch.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
 import type { LocalTransfer } from '../../simulator/simulation/calls/local-calls.ts'
+import type { SimulatedEnvironment } from '../../simulator/simulation/loop/simulated-environment.ts'
 import type { DiskError, DiskFaultKind } from '../../simulator/storage/disk.ts'
+import type { DiskChange } from '../../simulator/trace/calls/names.ts'
 import { now } from '../builtins/clocks.ts'
 import { findDescriber } from '../describe/program-describer.ts'
 import { currentProcess } from '../emulated-process.ts'
@@ -39,6 +41,12 @@ export interface VolumeWatcher {
   onEntryChange(entry: Entry, previous: Inode | undefined): void
 }
 
+export interface NamedFile {
+  readonly inode: Inode
+  /** Absent for a device. */
+  readonly path?: string | undefined
+}
+
 const MAX_SYMLINK_DEPTH = 40
 
 /**
@@ -57,6 +65,8 @@ export class Volume {
   private readonly journal = new UnsyncedChanges<NameChange>(makeNamesDurable)
   private rootInode: Inode | null = null
   private hasWrites = false
+  /** When a fault last stopped a program between two changes, in µs. */
+  private interruptedAt: Micros | null = null
   private inodeCount = 0
   /** The real folders of loaded packages outside the project, by path; `null` once mounted. */
   private readonly packageFolders = new Map<string, string | null>()
@@ -116,6 +126,13 @@ export class Volume {
 
   /** Adds or removes directory entries. The update is atomic with respect to crashes. */
   updateEntries(...entries: Entry[]): void {
+    const [first] = entries
+    const kind = entries.some(({ inode }) => inode)
+      ? first!.inode
+        ? 'create'
+        : 'rename'
+      : 'remove'
+    this.beginChange(kind, first!.path)
     const change = { entries }
     // The describer collects I/O for failure reports, and is `null` in an ordinary run.
     currentProcess().describer?.files.noteNameChange(change, this.time)
@@ -143,10 +160,12 @@ export class Volume {
   }
 
   /** Stores the bytes that fit and returns their count. It fails only if none do. */
-  write(inode: Inode, offset: number, data: Uint8Array): number {
+  write({ inode, path }: NamedFile, offset: number, data: Uint8Array): number {
     if (data.length === 0) return 0
     const count = this.allocate(inode, data.length)
     if (count === 0) throw createFileError('ENOSPC', 'write')
+    // The write that refills a file differs from one that appends to it.
+    this.beginChange('write', path, inode.contents.size === 0 ? 'empty' : '')
     this.changeContents(inode, { offset, bytes: Buffer.from(data.subarray(0, count)) })
     if (count < data.length) currentProcess().describer?.files.noteShortWrite(count, data.length)
     return count
@@ -185,8 +204,23 @@ export class Volume {
     return this.currentCall?.diskError === error
   }
 
-  truncate(inode: Inode, size: number): void {
+  truncate({ inode, path }: NamedFile, size: number): void {
+    this.beginChange('truncate', path)
     this.changeContents(inode, { size })
+  }
+
+  /**
+   * Lets a fault stop the program right before a change. The fault has an event of its own, at the
+   * present time. So the program blocks for a moment, which puts this change and all that follows it
+   * after the fault, where a kill or crash undoes them.
+   */
+  private beginChange(change: DiskChange, path = '', variant = ''): void {
+    const { diskChanges } = this.host.environment as SimulatedEnvironment
+    if (!diskChanges?.onDiskChange(this.host, change, path, variant)) return
+    const owner = currentProcess()
+    this.interruptedAt = this.time
+    owner.describer?.files.noteInterruption(change)
+    owner.block(1)
   }
 
   /** Completes an fsync. It does not cover data written after `startedAt`. */
@@ -223,8 +257,13 @@ export class Volume {
   }
 
   crash(losesUnsynced: boolean): void {
+    const time = this.host.environment.now
+    // A crash between two changes tests the files as they are there, and not a random older state.
+    const keepsUnsynced = time === this.interruptedAt && !losesUnsynced
+    if (keepsUnsynced) this.journal.sync(time, time)
     this.crashDirectories(losesUnsynced)
     this.rebuild([], (inode, path) => {
+      if (keepsUnsynced) inode.unsynced.sync(time, time)
       this.crashFile(inode, path, losesUnsynced)
       return []
     })

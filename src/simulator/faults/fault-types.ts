@@ -204,7 +204,10 @@ export interface CallFault<Id extends string = string> {
   readonly phase: CallPhase
   /** The time in µs from the sending to the injection. Not for `drop`, `hold` and `answer`. */
   readonly after?: Micros
-  /** For a `kill` or `crash` of the sender: it comes first, so that the request or reply never leaves. */
+  /**
+   * For a `kill` or `crash` of the sender: it comes first, so that the request or reply never leaves,
+   * or the disk change is never made.
+   */
   readonly before?: boolean
   readonly action: CallAction<Id>
 }

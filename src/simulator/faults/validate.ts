@@ -7,7 +7,7 @@ import { databaseFaultKinds, runtimeFaultKinds } from '../node/runtime-fault-kin
 import * as is from '../options/checks.ts'
 import { formatValue, invalid, locate } from '../options/messages.ts'
 import { diskFaultKinds } from '../storage/disk.ts'
-import { isFaultAction } from './call-fault.ts'
+import { isFaultAction, precedesDiskChange } from './call-fault.ts'
 import {
   type CallFault,
   type Disconnect,
@@ -159,12 +159,17 @@ export function validateFault(
     validateFault(fault.action, nodes, versions, `the action of ${where}`, locations)
 }
 
-function checkCallAction({ from, to, phase, action, after, before }: CallFault): void {
+function checkCallAction(fault: CallFault): void {
+  const { from, to, phase, action, after, before } = fault
   const sender = phase === 'request' ? from : to
   const stopsSender = (action.type === 'kill' || action.type === 'crash') && action.node === sender
   is.ensure(
-    !before || (stopsSender && after === undefined && from !== to),
+    !before || (stopsSender && after === undefined),
     'call.before needs a kill or crash of the node that sends the request or reply, and no call.after.',
+  )
+  is.ensure(
+    !before || from !== to || (precedesDiskChange(fault) && phase === 'request'),
+    "On a node's own calls, call.before needs a disk change, such as `disk write state.json` #1 on api.",
   )
   is.ensure(action.type !== 'call', 'The action at a call cannot wait for another call.')
   is.ensure(

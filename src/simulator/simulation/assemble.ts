@@ -1,5 +1,6 @@
 import { clone } from '../data/clone.ts'
 import { mapToIndexes } from '../data/collections.ts'
+import { precedesDiskChange } from '../faults/call-fault.ts'
 import type { States } from '../faults/fault.ts'
 import { failsCalls, isServiceFaults } from '../faults/service-faults.ts'
 import { isIntrusion } from '../faults/traits.ts'
@@ -280,6 +281,7 @@ export function assembleRun(
     environment.localCalls = new LocalCalls(components.calls!, recorder)
   if (!isReportBundle && needsDiskCalls(scenario, plan, options))
     environment.diskCalls = new LocalCalls(components.calls!, recorder)
+  if (needsDiskChanges(plan, options)) environment.diskChanges = components.calls
   // A driver node runs the body of an inline test, and may control the whole run.
   if (!isReportBundle && instances.some(({ spec }) => spec.definition.isDriver))
     environment.control = createDriverControl(components, plan)
@@ -346,6 +348,14 @@ function needsDiskCalls({ faults }: Scenario, plan: Plan, options: SimulationOpt
   if (isIncluded && options.recordCalls) return true
   return plan.faults.some(
     ({ fault }) => fault.type === 'call' && fault.action.type === 'disk-error',
+  )
+}
+
+/** Race runs, which list their calls with causes, do not use disk changes. */
+function needsDiskChanges({ faults }: Plan, { recordCalls }: SimulationOptions): boolean {
+  return (
+    recordCalls === true ||
+    faults.some(({ fault }) => fault.type === 'call' && precedesDiskChange(fault))
   )
 }
 

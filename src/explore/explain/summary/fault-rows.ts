@@ -107,7 +107,7 @@ function createRow(step: Step, { graph, localCalls }: Analysis): Omit<Row, 'dist
 function describeAsEvent(fault: Fault, localCalls: Analysis['localCalls']): string {
   if (fault.type === 'call') {
     const call = localCalls.find((each) => each[fault.phase]?.hitBy === fault)
-    if (call !== undefined) return describeLocalFault(fault, call)
+    if (call !== undefined && call.protocol !== 'disk') return describeLocalFault(fault, call)
   }
   if (fault.type === 'runtime' && fault.fault === 'coarse-timers')
     return `the timers of ${fault.node} fire up to 1 ms early or late, as in Node.js`

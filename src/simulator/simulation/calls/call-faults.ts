@@ -95,10 +95,12 @@ export class CallFaults implements CallListener {
   /** Applies a fault to the request or reply that is being sent. */
   fire(fault: CallFault, call: Call): void {
     const { action, phase, after = 0 } = fault
-    if (!this.isActive) return
+    // Only runs that list their calls, or have such a fault, report disk changes at all.
+    if (!this.isActive || (call.protocol === 'disk' && !fault.before)) return
     const { at } = call[phase]!
     if (!isFaultAction(action) && !this.actOnMessage(action, fault, call)) return
-    if (fault.before && call.connection === '') this.delayMessage(fault, call, Infinity)
+    if (call.protocol === 'disk') call.request.hitBy = fault
+    else if (fault.before && call.connection === '') this.delayMessage(fault, call, Infinity)
     const duration = getActionDuration(action)
     this.longestDuration = Math.max(this.longestDuration, duration)
     this.expectedEnd = Math.max(this.expectedEnd, at + after + duration)

@@ -16,7 +16,12 @@ import {
   isLocal,
 } from '../../trace/calls/call.ts'
 import type { Side } from '../../trace/calls/frame.ts'
-import { maskIds, nameMessage } from '../../trace/calls/names.ts'
+import {
+  type DiskChange,
+  nameDiskChange,
+  nameFileOperation,
+  nameMessage,
+} from '../../trace/calls/names.ts'
 import { type ByteRange, StreamReader } from '../../trace/calls/stream-reader.ts'
 import type { TraceEvent } from '../../trace/journal.ts'
 import type { EventList } from '../loop/event-list.ts'
@@ -108,15 +113,29 @@ export class CallTracker {
 
   onDiskOperation(disk: object, operation: string, file: string): void {
     if (!fileWrites.test(operation)) return
-    const { id, busyUntil } = this.instances.find((instance) => instance.disk === disk)!
-    const name = `${operation} ${maskIds(file.slice(file.lastIndexOf('/') + 1))}`.trimEnd()
+    this.addOwnCall(
+      this.instances.find((instance) => instance.disk === disk)!,
+      { name: nameFileOperation(operation, file), protocol: 'file', expectsReply: false },
+      operation,
+    )
+  }
+
+  /** Called right before a program changes a file. Returns whether a fault stops it there. */
+  onDiskChange(instance: NodeInstance, change: DiskChange, path: string, variant: string): boolean {
+    const name = nameDiskChange(change, path)
+    const description = { name, variant, protocol: 'disk', expectsReply: false } as const
+    return this.addOwnCall(instance, description, name).request.hitBy !== null
+  }
+
+  private addOwnCall(
+    { id, busyUntil }: NodeInstance,
+    description: Description,
+    type: string,
+  ): Call {
     // Blocking calls put a program ahead of the time of its event.
     const at = Math.max(this.eventList.now, busyUntil)
-    this.addCall(
-      { from: id, to: id, connection: '' },
-      { name, protocol: 'file', expectsReply: false },
-      { ...this.createPart({ type: operation }), at },
-    )
+    const request = { ...this.createPart({ type }), at }
+    return this.addCall({ from: id, to: id, connection: '' }, description, request)
   }
 
   onLocalRequest(node: NodeId, description: Description): Call {

@@ -262,6 +262,11 @@ export const serviceKinds: Readonly<Record<CallFaultKind, ServiceKind>> = {
   },
 }
 
+/** Whether a mode can stop a program at a disk change, with all earlier changes on its disk. */
+export function stopsCaller({ kind, target, losesUnsynced }: FailureMode): boolean {
+  return serviceKinds[kind].hitsFiles === true && target === 'from' && !losesUnsynced
+}
+
 /** A random outcome often keeps the one write whose loss would show. */
 function withBothOutcomes(modes: ServiceKind['modes']): ServiceKind['modes'] {
   return [...modes, ...modes.map((mode) => ({ ...mode, losesUnsynced: true }))]

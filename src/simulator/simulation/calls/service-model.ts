@@ -5,7 +5,7 @@ import type { Micros } from '../../kernel/time.ts'
 import { type Call, isLocal, wakeUpDelayMax } from '../../trace/calls/call.ts'
 import { getFaultContext } from '../scenario/plan.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { type FailureMode, serviceKinds } from './service-kinds.ts'
+import { type FailureMode, serviceKinds, stopsCaller } from './service-kinds.ts'
 
 /** What one source of faults allows at calls. */
 export interface CallFaultModel {
@@ -50,6 +50,7 @@ export class ServiceModel implements CallFaultModel {
     if (!kinds.includes(kind) || timeLeft <= 0) return null
     const lasts = Math.min(Math.max(duration, lastFor[0]), lastFor[1], timeLeft)
     const { scope, hitsFiles, createAction } = serviceKinds[kind]
+    if (call.protocol === 'disk') return this.createDiskChangeAction(call, mode, lasts)
     if (isLocal(call) && scope !== 'disk') return this.createLocalAction(call, lasts)
     if (call.protocol === 'file' && !hitsFiles) return null
     const node = call[target]
@@ -80,6 +81,13 @@ export class ServiceModel implements CallFaultModel {
       this.targets.includes(from) &&
       this.scenario.nodes[from]!.definition.isReal === true
     )
+  }
+
+  /** A kill and a crash leave the same files there, so one of them is enough. */
+  private createDiskChangeAction(call: Call, mode: FailureMode, lasts: Micros): CallAction | null {
+    const type = this.settings.kinds.includes('kill') ? 'kill' : 'crash'
+    const isAllowed = mode.kind === type && stopsCaller(mode) && this.targets.includes(call.from)
+    return isAllowed ? { type, node: call.from, lasts } : null
   }
 
   /** Unless `nodes` is given, the own work of clients and of the test's body is slow too. */

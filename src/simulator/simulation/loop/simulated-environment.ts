@@ -15,6 +15,7 @@ import type {
   StorageLatencies,
 } from '../../node/node-environment.ts'
 import type { DiskFaultKind } from '../../storage/disk.ts'
+import type { CallTracker } from '../calls/call-tracker.ts'
 import type { LocalCalls } from '../calls/local-calls.ts'
 import type { EffectFeed } from '../reactions/effect-feed.ts'
 import { ReportingSender } from '../reactions/reporting-sender.ts'
@@ -84,6 +85,8 @@ export class SimulatedEnvironment implements NodeEnvironment {
   localCalls: LocalCalls | null = null
   /** Set only if the run lists or fails the calls that can meet a disk error. */
   diskCalls: LocalCalls | null = null
+  /** Set only if the run lists the changes that programs make to their files, or stops one there. */
+  diskChanges: Pick<CallTracker, 'onDiskChange'> | null = null
   observer!: NonNullable<NodeEnvironment['observer']>
   /** By node index, the monotonic clock's reading at time 0; computed on first use. */
   private readonly monotonicOrigins: Micros[] = []

@@ -5,7 +5,8 @@ import type { DiskError } from '../../storage/disk.ts'
 
 /**
  * `message` is a message of handlers or async nodes; `tcp` a handshake, or data of another kind;
- * `file` a completed write; `local` a process's pending work on its own machine; `timer` its wake-up.
+ * `file` a completed write; `disk` one change that a program is about to make to its files; `local` a
+ * process's pending work on its own machine; `timer` its wake-up.
  */
 export type CallProtocol =
   | 'message'
@@ -15,6 +16,7 @@ export type CallProtocol =
   | 'postgres'
   | 'redis'
   | 'file'
+  | 'disk'
   | 'local'
   | 'timer'
 
@@ -108,7 +110,7 @@ export interface Call {
   outcome: CallOutcome | null
 }
 
-/** Whether it is a process's own work or wake-up, which only `races()` delays. */
+/** Whether it is a process's own work, wake-up or disk change. Seeds choose no faults for those. */
 export function isLocal({ protocol }: Call): boolean {
-  return protocol === 'local' || protocol === 'timer'
+  return protocol === 'local' || protocol === 'timer' || protocol === 'disk'
 }

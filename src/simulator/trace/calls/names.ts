@@ -19,6 +19,19 @@ export function maskIds(text: string): string {
     )
 }
 
+/** The smallest steps in which a program changes its files. A kill can fall between any two. */
+export type DiskChange = 'create' | 'write' | 'truncate' | 'rename' | 'remove'
+
+/** For example: `writeFile state.json`. */
+export function nameFileOperation(operation: string, path: string): string {
+  return `${operation} ${maskIds(path.slice(path.lastIndexOf('/') + 1))}`.trimEnd()
+}
+
+/** For example: `disk truncate state.json`. */
+export function nameDiskChange(change: DiskChange, path: string): string {
+  return nameFileOperation(`disk ${change}`, path)
+}
+
 /** The type of a JSON message, the event of a Socket.IO packet, or a command in capitals. */
 const payloadTypePatterns = [
   /^\d*(?:\/[^,]*,\d*)?\["([^"\\]+)"/,
