@@ -36,6 +36,7 @@ import { createCodedError } from './system-error.ts'
 type ExitReason =
   | { readonly by: 'exit'; readonly code: number }
   | { readonly by: 'signal'; readonly signal: string }
+  | { readonly by: 'fault' }
   | { readonly by: 'error' | 'refusal' | 'loop'; readonly error: unknown }
 
 /** What built-in modules need of a process's module loader, which depends on them. */
@@ -325,6 +326,14 @@ export class EmulatedProcess implements JobOwner {
 
   exit(code: number): never {
     this.end({ by: 'exit', code: this.emitExit(code) })
+    throw processEndedError
+  }
+
+  /** Ends the process in the middle of a call. The fault that takes its node down must follow. */
+  interrupt(): never {
+    // Properties must not see its memory halfway through a function.
+    this.onEnd = null
+    this.end({ by: 'fault' })
     throw processEndedError
   }
 

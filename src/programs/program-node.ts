@@ -71,7 +71,9 @@ export function createProgramNode<State>(
     const crashed = processes.get(ctx.instance)
     // The new process may read what those operations have written.
     if (crashed) getProbeReports(crashed).recordInvocations()
-    disk.mounted ??= new Volume(ctx.instance, launch)
+    const volume = (disk.mounted as Volume | null) ?? new Volume(ctx.instance, launch)
+    disk.mounted = volume
+    volume.boot()
     for (const [index, { at }] of signals.entries())
       if (at >= environment.now) ctx.after(at - environment.now, 'signal', `${index}`)
     start(state, ctx)
@@ -230,6 +232,8 @@ function cleanUpAfterExit(proc: EmulatedProcess): void {
   const { host, launch } = proc
   cleanedUp.add(proc)
   const exitReason = proc.exitReason!
+  // The fault decides what becomes of its connections, and when it restarts.
+  if (exitReason.by === 'fault') return
   const output = getOutput(proc)
   output.close()
   getPorts(proc).close()

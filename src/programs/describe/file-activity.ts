@@ -31,7 +31,7 @@ interface RunningCall extends WritingCall {
   shortWrite?: string
   /** Whether the disk has only pretended to sync. */
   isSyncIgnored?: boolean
-  /** Whether a fault stops it right before a change. */
+  /** Whether a fault has ended the process within it. */
   isInterrupted?: boolean
 }
 
@@ -69,8 +69,8 @@ export class FileActivity {
   /** The `fs` call that has made the latest step. */
   private latest: RunningCall | null = null
   private blockingSyncs: BlockingCall[] = []
-  /** What a fault has hit that stops the program right before a change. */
-  private interruption: { readonly at: Micros; readonly lines: string[] } | null = null
+  /** Says where a fault has ended the process, until that fault takes the node down. */
+  private interruption: string | null = null
   /** The missing files that packages have looked for at any start, and when the first did. */
   private probes: { readonly at: Micros; readonly paths: Set<string> } | undefined
 
@@ -107,8 +107,7 @@ export class FileActivity {
       this.notes.started.push({ ...action, text: `starts ${name}('${paths.join("', '")}')` })
     const report = (outcome: string) => {
       this.linkToWriters(call)
-      const text = call.isInterrupted ? action.text : action.text + outcome
-      const ended = { ...action, text, isFileCall: true }
+      const ended = { ...action, text: action.text + outcome, isFileCall: true }
       this.writes.noteAction(call, ended, this.getTime())
       if (isSync) this.notes.addEffect(ended)
       else this.notes.addCause(ended)
@@ -121,8 +120,7 @@ export class FileActivity {
         const step = steps.next()
         if (!step.done) {
           this.inProgress.add(action)
-          if (!isSync && call.isInterrupted) report('')
-          else if (!isSync && changeCount === 0 && call.changeCount > 0 && step.value === 'write')
+          if (!isSync && changeCount === 0 && call.changeCount > 0 && step.value === 'write')
             report(' opens the file, which is empty until the write')
           return step
         }
@@ -146,7 +144,8 @@ export class FileActivity {
         this.writes.endCall(call)
         const { code = error } = Object(error)
         const isProbe = isProbing && code === 'ENOENT' && READING_CALLS.test(name)
-        if (!text.includes("'/app/node_modules/") && !(isProbe && this.foldProbe(paths[0]!)))
+        if (call.isInterrupted) report(' never returns')
+        else if (!text.includes("'/app/node_modules/") && !(isProbe && this.foldProbe(paths[0]!)))
           report(`${call.shortWrite ? `${call.shortWrite}, and` : ''} fails with ${code}`)
         throw error
       } finally {
@@ -255,14 +254,12 @@ export class FileActivity {
     if (this.latest) this.writes.noteDisturbance(this.latest)
   }
 
-  /** Notes that a fault stops the running call right before a change. Call it before blocking. */
-  noteInterruption(change: DiskChange): void {
-    const { running } = this
-    if (running === null) return
-    running.isInterrupted = true
-    this.writes.noteDisturbance(running)
-    const line = `interrupts ${formatAction(running.action)} before it can ${change} the file, so nothing from there on took effect`
-    this.interruption = { at: this.getTime(), lines: [...this.describeInProgress(), line] }
+  /** Notes that a fault ends the process within the running call, right before a change. */
+  noteInterruption(change: DiskChange, isEmpty: boolean): void {
+    if (this.running === null) return
+    this.running.isInterrupted = true
+    const outcome = isEmpty ? ', which is left empty' : ''
+    this.interruption = `interrupts ${formatAction(this.running.action)} before it can ${change} the file${outcome}`
   }
 
   /** Notes that the running call has written to a file that is open for appending. */
@@ -337,20 +334,9 @@ export class FileActivity {
 
   /** Says which calls a crash has hit. */
   takeInterrupted(now: Micros): string[] {
-    const { interruption } = this
-    const lines = interruption?.at === now ? interruption.lines : this.describeUnfinished(now)
+    const calls = this.listInProgress().map((call) => `interrupts ${call}`)
+    if (this.interruption !== null) calls.push(this.interruption)
     this.interruption = null
-    this.blockingSyncs = []
-    this.writes.noteCrash(now)
-    return lines
-  }
-
-  private describeInProgress(): string[] {
-    return this.listInProgress().map((call) => `interrupts ${call}`)
-  }
-
-  private describeUnfinished(now: Micros): string[] {
-    const calls = this.describeInProgress()
     const blocked = this.blockingSyncs.find(({ endsAt }) => endsAt > now)
     if (blocked) {
       const verb =
@@ -359,6 +345,8 @@ export class FileActivity {
           : 'interrupts'
       calls.push(`${verb} ${formatAction(blocked.action)}, so nothing after that call took effect`)
     }
+    this.blockingSyncs = []
+    this.writes.noteCrash(now)
     return calls
   }
 

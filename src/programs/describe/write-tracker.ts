@@ -42,7 +42,7 @@ export class WriteTracker {
   /** What is left of those that a crash has hit, or has come before. */
   private readonly interrupted = new Map<Action, Action[]>()
   /** A descriptor keeps the path with which it was opened, although its file may be renamed. */
-  private readonly renamedPaths = new WeakMap<Inode, string>()
+  private renamedPaths = new WeakMap<Inode, string>()
   private readonly pathsByName = new Map<string, Set<string>>()
   private readonly budget = new ComparisonBudget()
   private hasCrashes = false
@@ -139,6 +139,8 @@ export class WriteTracker {
       else this.complete(write)
     this.open.clear()
     this.callsInProgress.clear()
+    // A crash may undo a rename, and the next process opens its files by their names.
+    this.renamedPaths = new WeakMap()
   }
 
   noteCrash(now: Micros): void {

@@ -23,7 +23,7 @@ export class ProcessBoundary implements Boundary {
   readonly values: ValueConverter
   private readonly process: EmulatedProcess
   private readonly promises = new WeakMap<object, object>()
-  private isInTurn = false
+  isInTurn = false
 
   constructor(process: EmulatedProcess, createCaller: CreateFakeCaller) {
     this.process = process

@@ -121,6 +121,7 @@ function rm(path: Path, options: Options): void {
     )
   for (const name of [...entry.inode.entries.keys()]) rm(`${entry.path}/${name}`, options)
   throwOnIoError(entry.inode.kind === 'directory' ? 'rmdir' : 'unlink', path)
+  files.volume.beginChange('remove', entry.path)
   files.volume.updateEntries({ ...entry, inode: undefined })
 }
 
@@ -136,6 +137,7 @@ function rename(oldPath: Path, newPath: Path): void {
     throw createFileError(isDirectory ? 'ENOTDIR' : 'EISDIR', 'rename', pathToString(oldPath))
   if (to.inode?.entries.size) throw createFileError('ENOTEMPTY', 'rename', pathToString(oldPath))
   throwOnIoError('rename', oldPath)
+  files.volume.beginChange('rename', from.path)
   files.volume.updateEntries({ ...from, inode: undefined }, { ...to, inode: from.inode })
 }
 
@@ -197,6 +199,7 @@ export const metadataWrites = {
     if (inode.kind === 'directory') throw createFileError('EPERM', 'link', pathToString(existing))
     const entry = getOpenFiles().resolveNew(path, 'link')
     throwOnIoError('link', existing)
+    getOpenFiles().volume.beginChange('create', entry.path)
     getOpenFiles().volume.updateEntries({ ...entry, inode })
   },
   symlink(target: Path, path: Path): void {

@@ -65,8 +65,8 @@ export class Volume {
   private readonly journal = new UnsyncedChanges<NameChange>(makeNamesDurable)
   private rootInode: Inode | null = null
   private hasWrites = false
-  /** When a fault last stopped a program between two changes, in µs. */
-  private interruptedAt: Micros | null = null
+  /** Whether a fault has ended the process between two changes, and is about to stop the node. */
+  private isInterrupted = false
   private inodeCount = 0
   /** The real folders of loaded packages outside the project, by path; `null` once mounted. */
   private readonly packageFolders = new Map<string, string | null>()
@@ -119,6 +119,7 @@ export class Volume {
     const needsSpace = kind !== 'file' || !currentProcess().hasFault('short-writes')
     if (this.meetsError('ENOSPC') || (needsSpace && this.recordFaultIfActive('full')))
       throw createFileError('ENOSPC', syscall, entry.path)
+    this.beginChange('create', entry.path)
     const inode = new Inode(kind, ++this.inodeCount, now())
     this.updateEntries({ ...entry, inode })
     return inode
@@ -126,13 +127,6 @@ export class Volume {
 
   /** Adds or removes directory entries. The update is atomic with respect to crashes. */
   updateEntries(...entries: Entry[]): void {
-    const [first] = entries
-    const kind = entries.some(({ inode }) => inode)
-      ? first!.inode
-        ? 'create'
-        : 'rename'
-      : 'remove'
-    this.beginChange(kind, first!.path)
     const change = { entries }
     // The describer collects I/O for failure reports, and is `null` in an ordinary run.
     currentProcess().describer?.files.noteNameChange(change, this.time)
@@ -164,8 +158,7 @@ export class Volume {
     if (data.length === 0) return 0
     const count = this.allocate(inode, data.length)
     if (count === 0) throw createFileError('ENOSPC', 'write')
-    // The write that refills a file differs from one that appends to it.
-    this.beginChange('write', path, inode.contents.size === 0 ? 'empty' : '')
+    this.beginChange('write', path, inode.contents.size === 0)
     this.changeContents(inode, { offset, bytes: Buffer.from(data.subarray(0, count)) })
     if (count < data.length) currentProcess().describer?.files.noteShortWrite(count, data.length)
     return count
@@ -209,18 +202,19 @@ export class Volume {
     this.changeContents(inode, { size })
   }
 
-  /**
-   * Lets a fault stop the program right before a change. The fault has an event of its own, at the
-   * present time. So the program blocks for a moment, which puts this change and all that follows it
-   * after the fault, where a kill or crash undoes them.
-   */
-  private beginChange(change: DiskChange, path = '', variant = ''): void {
+  /** Lets a fault end the process right before a change, in which case this does not return. */
+  beginChange(change: DiskChange, path = '', isEmpty = false): void {
     const { diskChanges } = this.host.environment as SimulatedEnvironment
-    if (!diskChanges?.onDiskChange(this.host, change, path, variant)) return
+    if (!diskChanges) return
     const owner = currentProcess()
-    this.interruptedAt = this.time
-    owner.describer?.files.noteInterruption(change)
-    owner.block(1)
+    // A fake would go on with its method, as if the callback had finished or failed.
+    if (owner.boundary?.isInTurn === false) return
+    // The write that refills a file differs from one that appends to it.
+    const variant = isEmpty ? 'empty' : ''
+    if (!diskChanges.onDiskChange(this.host, change, path, variant)) return
+    this.isInterrupted = true
+    owner.describer?.files.noteInterruption(change, isEmpty)
+    owner.interrupt()
   }
 
   /** Completes an fsync. It does not cover data written after `startedAt`. */
@@ -259,7 +253,7 @@ export class Volume {
   crash(losesUnsynced: boolean): void {
     const time = this.host.environment.now
     // A crash between two changes tests the files as they are there, and not a random older state.
-    const keepsUnsynced = time === this.interruptedAt && !losesUnsynced
+    const keepsUnsynced = this.isInterrupted && !losesUnsynced
     if (keepsUnsynced) this.journal.sync(time, time)
     this.crashDirectories(losesUnsynced)
     this.rebuild([], (inode, path) => {
@@ -267,6 +261,11 @@ export class Volume {
       this.crashFile(inode, path, losesUnsynced)
       return []
     })
+  }
+
+  /** Forgets how the previous process ended. */
+  boot(): void {
+    this.isInterrupted = false
   }
 
   kill(): void {

@@ -22,9 +22,9 @@ export function isFaultAction(action: CallAction): action is Fault {
   return !Object.hasOwn(messageActions, action.type)
 }
 
-/** Whether a fault stops a program right before one change to its files. */
-export function precedesDiskChange({ from, to, name, before }: CallFault): boolean {
-  return before === true && from === to && name.startsWith('disk ')
+/** Whether a fault names one change that a program makes to its files. */
+export function isAtDiskChange({ from, to, name }: CallFault): boolean {
+  return from === to && name.startsWith('disk ')
 }
 
 /** For how long an action has an effect, in µs; 0 if it has no duration. */

@@ -7,7 +7,7 @@ import { databaseFaultKinds, runtimeFaultKinds } from '../node/runtime-fault-kin
 import * as is from '../options/checks.ts'
 import { formatValue, invalid, locate } from '../options/messages.ts'
 import { diskFaultKinds } from '../storage/disk.ts'
-import { isFaultAction, precedesDiskChange } from './call-fault.ts'
+import { isAtDiskChange, isFaultAction } from './call-fault.ts'
 import {
   type CallFault,
   type Disconnect,
@@ -168,8 +168,12 @@ function checkCallAction(fault: CallFault): void {
     'call.before needs a kill or crash of the node that sends the request or reply, and no call.after.',
   )
   is.ensure(
-    !before || from !== to || (precedesDiskChange(fault) && phase === 'request'),
+    !before || from !== to || isAtDiskChange(fault),
     "On a node's own calls, call.before needs a disk change, such as `disk write state.json` #1 on api.",
+  )
+  is.ensure(
+    !isAtDiskChange(fault) || (before === true && phase === 'request'),
+    'A disk change allows only a kill or crash before it, as in: kill api, right before `disk write state.json` #1 on api.',
   )
   is.ensure(action.type !== 'call', 'The action at a call cannot wait for another call.')
   is.ensure(

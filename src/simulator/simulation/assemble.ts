@@ -1,6 +1,6 @@
 import { clone } from '../data/clone.ts'
 import { mapToIndexes } from '../data/collections.ts'
-import { precedesDiskChange } from '../faults/call-fault.ts'
+import { isAtDiskChange } from '../faults/call-fault.ts'
 import type { States } from '../faults/fault.ts'
 import { failsCalls, isServiceFaults } from '../faults/service-faults.ts'
 import { isIntrusion } from '../faults/traits.ts'
@@ -355,7 +355,7 @@ function needsDiskCalls({ faults }: Scenario, plan: Plan, options: SimulationOpt
 function needsDiskChanges({ faults }: Plan, { recordCalls }: SimulationOptions): boolean {
   return (
     recordCalls === true ||
-    faults.some(({ fault }) => fault.type === 'call' && precedesDiskChange(fault))
+    faults.some(({ fault }) => fault.type === 'call' && isAtDiskChange(fault))
   )
 }
 

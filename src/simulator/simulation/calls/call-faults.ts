@@ -95,9 +95,9 @@ export class CallFaults implements CallListener {
   /** Applies a fault to the request or reply that is being sent. */
   fire(fault: CallFault, call: Call): void {
     const { action, phase, after = 0 } = fault
-    // Only runs that list their calls, or have such a fault, report disk changes at all.
-    if (!this.isActive || (call.protocol === 'disk' && !fault.before)) return
-    const { at } = call[phase]!
+    if (!this.isActive) return
+    // Before a disk change the process ends at once, but what it has already sent must still leave.
+    const at = call[phase]!.at + (call.protocol === 'disk' ? 1 : 0)
     if (!isFaultAction(action) && !this.actOnMessage(action, fault, call)) return
     if (call.protocol === 'disk') call.request.hitBy = fault
     else if (fault.before && call.connection === '') this.delayMessage(fault, call, Infinity)
@@ -170,7 +170,8 @@ export class CallFaults implements CallListener {
     const { action, phase, before } = fault
     const { connection } = call
     const part = call[phase]!
-    if (cluster.hasHealed) return
+    // A process that has ended before a disk change needs its restart in any case.
+    if (cluster.hasHealed && call.protocol !== 'disk') return
     let injected = resolveAction(fault, call)
     if (injected?.type === 'disconnect' && cutsAtCall(injected, call)) {
       // The connection ends at this call, and not at the first of those that are sent with it.

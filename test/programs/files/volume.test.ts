@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import {
+  always,
   at,
   chaos,
   ms,
@@ -10,8 +11,9 @@ import {
   serviceFaults,
   simulate,
 } from '../../../src/engine.ts'
+import { program } from '../../../src/entries/host.ts'
 import { simulated } from '../../../src/entries/inline.ts'
-import { inlineProgram, runAndGetOutput } from '../inline-programs.ts'
+import { inlineProgram, runAndGetOutput, writeTempFile } from '../inline-programs.ts'
 
 /** Each `save` is right if it runs to its end. `isWhole` is checked at every start. */
 const writers = {
@@ -69,6 +71,7 @@ function check({ save, isWhole = `['old', 'new'].includes(read('a'))` }, options
     sim.node('app', app)
     await sim.sleep(ms(10))
     await fetch('http://app', { method: 'PUT', signal: AbortSignal.timeout(1000) }).catch(() => {})
+    await sim.sleep(seconds(1))
     await sim.endFaults()
   })
 }
@@ -171,11 +174,17 @@ describe('a fault right before a change', () => {
     expect(runAndGetOutput(createScenario(fault))).toEqual([])
   })
 
-  test.for(['before', 'after'])('listing the calls does not change a run with `%s`', (word) => {
-    const world = createScenario(`kill app for 1 ms, right ${word} \`disk write a\` #1 on app`)
+  test('gives the same run if the calls are listed', () => {
+    const world = createScenario('kill app for 1 ms, right before `disk write a` #1 on app')
     expect(simulate(world, { seed: 1, recordCalls: true }).hash).toBe(
       simulate(world, { seed: 1 }).hash,
     )
+  })
+
+  test('is the only fault that a change allows', () => {
+    expect(() =>
+      simulate(createScenario('kill app, right after `disk write a` #1 on app'), { seed: 1 }),
+    ).toThrow('A disk change allows only')
   })
 
   test('is refused at any other call of a node', () => {
@@ -183,6 +192,126 @@ describe('a fault right before a change', () => {
       simulate(createScenario('kill app, right before `writeFile a` #1 on app'), { seed: 1 }),
     ).toThrow('call.before needs a disk change')
   })
+})
+
+describe('nothing that follows the interrupted call has an effect', () => {
+  /** Runs `save` once, and returns for each run the file's mode and text, and the fake's log. */
+  async function listOutcomes(save: string, createQueue = (_log) => ({})) {
+    const file = writeTempFile(`
+      const [fs, http, queue] = ['fs', 'http', 'queue'].map(require)
+      http.createServer(async ({ method }, response) => {
+        if (method === 'PUT') { ${save} }
+        response.end((fs.statSync('a').mode & 0o200 ? '' : 'sealed ') + fs.readFileSync('a'))
+      }).listen(80)`)
+    const outcomes = new Set<string>()
+    await simulated(
+      { seeds: 3, corpus: false, diagnostics: 'off', ...sources.kill },
+      async (sim) => {
+        const log: string[] = []
+        const queue = sim.fake('queue', { async ping() {}, ...createQueue(log) })
+        sim.node('app', program(file, { files: { a: 'old' }, modules: { queue } }))
+        await sim.sleep(ms(10))
+        await fetch('http://app', { method: 'PUT', signal: AbortSignal.timeout(1000) }).catch(
+          () => {},
+        )
+        await sim.endFaults()
+        outcomes.add([await (await fetch('http://app')).text(), ...log].join(' '))
+      },
+    )
+    return [...outcomes].sort()
+  }
+
+  test('on attributes', async () => {
+    const save = `fs.appendFileSync('a', '+'); fs.chmodSync('a', 0o444)`
+    expect(await listOutcomes(save)).toEqual(['old', 'sealed old+'])
+  })
+
+  test('on a fake, also from a finally block', async () => {
+    const save = `try { fs.appendFileSync('a', '+') } finally { queue.ack() }`
+    const outcomes = await listOutcomes(save, (log) => ({ ack: () => log.push('ack') }))
+    expect(outcomes).toEqual(['old', 'old+ ack'])
+  })
+
+  test("so a callback within a fake's method is not interrupted", async () => {
+    const save = `await queue.consume((item) => fs.appendFileSync('a', item)).catch(() => {})`
+    const outcomes = await listOutcomes(save, (log) => ({
+      async consume(handle) {
+        try {
+          handle('+')
+        } catch (error) {
+          log.push(String(error))
+        }
+      },
+    }))
+    expect(outcomes).toContain('old+')
+    expect(outcomes.join()).not.toContain('The process has ended')
+  })
+})
+
+describe('a process that is interrupted after an fsync', () => {
+  const app = `
+    if (fs.existsSync('a')) log('restarts')
+    else {
+      const socket = net.connect(80, 'peer', () => {
+        fs.writeFileSync('a', '', { flush: true })
+        socket.write('sent')
+        fs.writeFileSync('b', '')
+      })
+    }`
+  const peer = `net.createServer((socket) => socket.on('error', () => {}).on('data', (data) => log(String(data)))).listen(80)`
+  const run = (options) =>
+    runAndGetOutput(
+      scenario({
+        title: 'An interruption',
+        nodes: { peer: inlineProgram(peer), app: inlineProgram(app) },
+        storage: { fsync: ms(100) },
+        faults: [at(0, parseFault('kill app for 200 ms, right before `disk create b` #1 on app'))],
+        until: seconds(1),
+        ...options,
+      }),
+    )
+
+  test('has sent what it wrote to a socket before', () => {
+    expect(run({})).toEqual(['sent', 'restarts'])
+  })
+
+  test('restarts even if the faults heal during the fsync', () => {
+    expect(run({ healAt: ms(80) })).toEqual(['sent', 'restarts'])
+  })
+})
+
+test('properties do not see the memory of a process halfway through a function', () => {
+  const app = inlineProgram(
+    `let [sent, saved] = [0, 0]
+    probe.expose(() => ({ sent, saved }))
+    setTimeout(() => { sent++; fs.writeFileSync('a', ''); saved++ }, 5)`,
+    { state: { sent: 0, saved: 0 } },
+  )
+  const world = scenario({
+    title: 'Exposed state',
+    nodes: { app },
+    faults: [at(0, parseFault('kill app for 1 ms, right before `disk create a` #1 on app'))],
+    holds: [always('all is saved', app, ([{ sent, saved }]) => sent === saved)],
+    until: seconds(1),
+  })
+  expect(runAndGetOutput(world)).toEqual([])
+})
+
+test('a later crash can lose what an interruption has left unsynced', () => {
+  const code = `
+    log(fs.existsSync('a'))
+    if (!fs.existsSync('a')) for (const name of 'ab') fs.writeFileSync(name, '')`
+  const world = scenario({
+    title: 'A kill and a crash',
+    nodes: { app: inlineProgram(code) },
+    faults: [
+      at(0, parseFault('kill app for 1 ms, right before `disk create b` #1 on app')),
+      at(ms(10), parseFault('crash app for 1 ms')),
+    ],
+    until: seconds(1),
+  })
+  const lastStarts = Array.from({ length: 10 }, (_, seed) => runAndGetOutput(world, seed)[2])
+  expect(new Set(lastStarts)).toEqual(new Set(['true', 'false']))
 })
 
 describe('the report', () => {
@@ -194,15 +323,35 @@ describe('the report', () => {
     expect(report).toMatch(/interrupts renameSync\('source', 'a'\).* before it can rename the file/)
   })
 
+  test('says that the file is left empty', async () => {
+    const report = await readReport(writers.writeFileSync, sources.kill)
+    expect(report).toContain('before it can write the file, which is left empty')
+  })
+
+  test('names a file by its old name if a crash has undone its rename', async () => {
+    const isWhole = `!fs.existsSync('temporary') || fs.writeFileSync('temporary', 'again')`
+    const crash = 'crash app for 1 ms and lose all unsynced writes'
+    const faults = [at(0, parseFault(`${crash}, right after \`rename temporary\` #1 on app`))]
+    const report = await readReport({ save: replaceAtomically, isWhole }, { faults })
+    expect(report).toMatch(/starts again.* temporary.*again/)
+    expect(report).not.toMatch(/writes a .*again/)
+  })
+
   test.for(['a file handle', 'writeFile'])('does not let %s complete or go on', async (name) => {
     const report = await readReport(writers[name], sources.crash)
     expect(report).toMatch(/'new'\) never returns/)
     expect(report).not.toMatch(/completes|fsync/)
   })
 
+  test('has no output from after the interruption', async () => {
+    const save = `try { fs.writeFileSync('a', 'new') } finally { log('sav' + 'ed') }`
+    expect(await readReport({ save }, sources.kill)).not.toContain('saved')
+  })
+
   test('does not count the crash after an error as a part of the start', async () => {
-    const isWhole = `read('a') === 'old' || [...'abcdefgh'].some((name) => fs.writeFileSync(name, 'x'))`
-    const report = await readReport({ ...writers.writeFileSync, isWhole }, sources.kill)
+    const save = `for (let i = 0; i < 50; i++) fs.appendFileSync('log', '.'); fs.unlinkSync('a')`
+    const faults = [at(ms(500), parseFault('kill app for 1 ms'))]
+    const report = await readReport({ save }, { faults })
     expect(report).toContain('starts again')
     expect(report).not.toMatch(/lost the unsynced|undid/)
   })
