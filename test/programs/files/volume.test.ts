@@ -248,6 +248,15 @@ describe('nothing that follows the interrupted call has an effect', () => {
   })
 })
 
+test('an interrupted loop that retries after any error ends, and leaves no later change', () => {
+  const app = inlineProgram(`
+    log(fs.readdirSync('.').length)
+    for (;;) try { fs.mkdirSync('run-' + Math.random()); break } catch {}`)
+  const faults = [at(0, parseFault('kill app for 1 ms, right before `disk create *.*` #1 on app'))]
+  const world = scenario({ title: 'Retries', nodes: { app }, faults, until: seconds(1) })
+  expect(runAndGetOutput(world)).toEqual(['0', '0'])
+})
+
 describe('a process that is interrupted after an fsync', () => {
   const app = `
     if (fs.existsSync('a')) log('restarts')
