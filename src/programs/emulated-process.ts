@@ -4,7 +4,6 @@
 // except for synchronous calls that block. The process exits when no ref'd handle remains.
 
 import type { EventEmitter } from 'node:events'
-import { interruptionDelay } from '../simulator/faults/call-fault.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { programStacks } from '../simulator/kernel/stack-frames.ts'
 import type { Micros } from '../simulator/kernel/time.ts'
@@ -59,9 +58,6 @@ const processEndedError = new Error('The process has ended.')
  */
 const MAX_CLOCK_READS_PER_TURN = 1_000_000
 
-/** An interrupted process that makes this many further calls retries them after any error. */
-const MAX_CALLS_AFTER_INTERRUPTION = 10_000
-
 let running: EmulatedProcess | null = null
 
 /** The real globals, saved for the duration of a turn. */
@@ -91,8 +87,13 @@ export function currentProcess(): EmulatedProcess {
       'Expected the code of a program to run within an event of its node, but it was called from outside.',
     )
   }
-  if (running.hasExited && !running.resumeIfStuck()) throw processEndedError
+  if (running.hasExited) throw processEndedError
   return running
+}
+
+/** Begins each `catch` of a program, so that no retry loop keeps an interrupted process running. */
+export function throwIfInterrupted(): void {
+  if (running?.exitReason?.by === 'fault') throw processEndedError
 }
 
 /** Returns the project of the running process, even if that is exiting. */
@@ -154,7 +155,6 @@ export class EmulatedProcess implements JobOwner {
   boundary: Boundary | null = null
   exitReason: ExitReason | null = null
   hasExited = false
-  private callsAfterInterruption = 0
   /** Whether it has accepted a connection or received data, either of which ends its start-up. */
   hasReceivedInput = false
   /** The signals that the scenario or another node has sent it. */
@@ -340,19 +340,6 @@ export class EmulatedProcess implements JobOwner {
     this.onEnd = null
     this.end({ by: 'fault' })
     throw processEndedError
-  }
-
-  /**
-   * No error can unwind a loop that catches them all. Such an interrupted process runs on instead,
-   * blocked beyond the time of its fault, which then undoes its writes and messages.
-   */
-  resumeIfStuck(): boolean {
-    if (this.exitReason?.by !== 'fault') return false
-    if (++this.callsAfterInterruption < MAX_CALLS_AFTER_INTERRUPTION) return false
-    this.exitReason = null
-    this.hasExited = false
-    this.block(interruptionDelay + 1)
-    return true
   }
 
   signal(signal: string): void {

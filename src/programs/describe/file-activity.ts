@@ -23,6 +23,14 @@ const READING_CALLS = /^(access|l?stat|open(dir)?|read(File|dir|link)|realpath)$
 /** Of the missing files that packages look for, this many of the last are named. */
 const NAMED_PROBES_MAX = 3
 
+const changeNouns: Readonly<Record<DiskChange, string>> = {
+  create: 'creation',
+  write: 'write',
+  truncate: 'truncation',
+  rename: 'rename',
+  remove: 'removal',
+}
+
 interface RunningCall extends WritingCall {
   changeCount: number
   /** When its latest change takes effect. */
@@ -258,8 +266,8 @@ export class FileActivity {
   noteInterruption(change: DiskChange, isEmpty: boolean): void {
     if (this.running === null) return
     this.running.isInterrupted = true
-    const outcome = isEmpty ? ', which is left empty' : ''
-    this.interruption = `interrupts ${formatAction(this.running.action)} before it can ${change} the file${outcome}`
+    const outcome = isEmpty ? ', so the file is left empty' : ''
+    this.interruption = `interrupts ${formatAction(this.running.action)} before the ${changeNouns[change]}${outcome}`
   }
 
   /** Notes that the running call has written to a file that is open for appending. */

@@ -11,8 +11,8 @@ export type Cross = (work: () => unknown) => unknown
 export interface Boundary {
   readonly host: NodeInstance
   readonly hasExited: boolean
-  /** False while a fake runs a callback of the program within the fake's own event. */
-  readonly isInTurn: boolean
+  /** Whether inline code has called the program's code, and waits for it to return. */
+  readonly isInCallback: boolean
   /** The values of `AsyncLocalStorage` in the code that has last run. */
   readonly context: AsyncContext
   readonly caller: FakeCaller

@@ -23,7 +23,8 @@ export class ProcessBoundary implements Boundary {
   readonly values: ValueConverter
   private readonly process: EmulatedProcess
   private readonly promises = new WeakMap<object, object>()
-  isInTurn = false
+  private isInTurn = false
+  isInCallback = false
 
   constructor(process: EmulatedProcess, createCaller: CreateFakeCaller) {
     this.process = process
@@ -65,7 +66,7 @@ export class ProcessBoundary implements Boundary {
   }
 
   enter(work: () => unknown, context: AsyncContext = null): unknown {
-    const { process, caller } = this
+    const { process, caller, isInCallback } = this
     if (!caller.isAlive) return undefined
     if (!this.isInTurn) {
       process.blockedTime = 0
@@ -74,6 +75,7 @@ export class ProcessBoundary implements Boundary {
     const { jobs } = process
     const outerContext = jobs.context
     jobs.context = context
+    this.isInCallback = true
     process.enterTurn()
     try {
       return caller.runAsProgram(() => {
@@ -85,6 +87,7 @@ export class ProcessBoundary implements Boundary {
     } finally {
       process.leaveTurn()
       jobs.context = outerContext
+      this.isInCallback = isInCallback
     }
   }
 

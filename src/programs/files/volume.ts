@@ -208,7 +208,7 @@ export class Volume {
     if (!diskChanges) return
     const owner = currentProcess()
     // A fake would go on with its method, as if the callback had finished or failed.
-    if (owner.boundary?.isInTurn === false) return
+    if (owner.boundary?.isInCallback) return
     // The write that refills a file differs from one that appends to it.
     const variant = isEmpty ? 'empty' : ''
     if (!diskChanges.onDiskChange(this.host, change, path, variant)) return

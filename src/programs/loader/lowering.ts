@@ -146,6 +146,8 @@ export class Lowering {
           ? '($lc.receiver(this,$global))'
           : ' $lc.receiver(this,$global)'
       case 'BlockStatement':
+        if (parent.type !== 'CatchClause') return this.lowerBlock(node)
+        return `{$lc.throwIfInterrupted();${this.lowerBlock(node)}}`
       case 'StaticBlock':
       case 'SwitchCase':
         return this.lowerBlock(node)

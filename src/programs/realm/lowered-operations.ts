@@ -1,6 +1,6 @@
 import { defineExports, exportAll } from '../../compiler/namespace.ts'
 import { captureCallSites } from '../describe/call-sites.ts'
-import { currentProcess } from '../emulated-process.ts'
+import { currentProcess, throwIfInterrupted } from '../emulated-process.ts'
 import { lowerEvalText } from '../loader/compiler.ts'
 import { type Coroutine, coroutines, Iteration, spawn } from '../loop/coroutines.ts'
 import { inLocale } from './locale.ts'
@@ -25,6 +25,7 @@ export const runtime = {
   exportAll,
   importFromCaller,
   withVirtualFrames,
+  throwIfInterrupted,
   /** The `this` of a sloppy function: in a plain call it is the process's global object. */
   receiver: (self: unknown, global: object) => (self === globalThis ? global : self),
   /** Returns a proxy on which `=` has the effect of `**=` on the target. */

@@ -22,12 +22,6 @@ export function isFaultAction(action: CallAction): action is Fault {
   return !Object.hasOwn(messageActions, action.type)
 }
 
-/**
- * A process ends at once before a disk change. Its node goes down this much later, so that what the
- * process has already sent still leaves.
- */
-export const interruptionDelay: Micros = 1
-
 /** Whether a fault names one change that a program makes to its files. */
 export function isAtDiskChange({ from, to, name }: CallFault): boolean {
   return from === to && name.startsWith('disk ')

@@ -232,29 +232,38 @@ describe('nothing that follows the interrupted call has an effect', () => {
     expect(outcomes).toEqual(['old', 'old+ ack'])
   })
 
-  test("so a callback within a fake's method is not interrupted", async () => {
-    const save = `await queue.consume((item) => fs.appendFileSync('a', item)).catch(() => {})`
-    const outcomes = await listOutcomes(save, (log) => ({
-      async consume(handle) {
-        try {
-          handle('+')
-        } catch (error) {
-          log.push(String(error))
-        }
-      },
+  test.for([
+    ['retries after any error', `for (;;) try { fs.appendFileSync('a', '+'); break } catch {}`],
+    [
+      'waits for a lock',
+      `for (;;) try { fs.writeFileSync('lock', 'pid', { flag: 'wx' }); break } catch {}
+      fs.appendFileSync('a', '+')`,
+    ],
+  ])('in a loop that %s', async ([, loop]) => {
+    const outcomes = await listOutcomes(`${loop}; queue.ack()`, (log) => ({
+      ack: () => log.push('ack'),
     }))
-    expect(outcomes).toContain('old+')
-    expect(outcomes.join()).not.toContain('The process has ended')
+    expect(outcomes).toEqual(['old', 'old+ ack'])
   })
-})
 
-test('an interrupted loop that retries after any error ends, and leaves no later change', () => {
-  const app = inlineProgram(`
-    log(fs.readdirSync('.').length)
-    for (;;) try { fs.mkdirSync('run-' + Math.random()); break } catch {}`)
-  const faults = [at(0, parseFault('kill app for 1 ms, right before `disk create *.*` #1 on app'))]
-  const world = scenario({ title: 'Retries', nodes: { app }, faults, until: seconds(1) })
-  expect(runAndGetOutput(world)).toEqual(['0', '0'])
+  test.for(['asynchronous', 'synchronous'])(
+    "so a callback within a fake's %s method is not interrupted",
+    async (kind) => {
+      const call = `queue.consume((item) => fs.appendFileSync('a', item))`
+      const outcomes = await listOutcomes(`try { await ${call} } catch {}`, (log) => {
+        function consume(handle) {
+          try {
+            handle('+')
+          } catch (error) {
+            log.push(String(error))
+          }
+        }
+        return { consume: kind === 'synchronous' ? consume : async (handle) => consume(handle) }
+      })
+      expect(outcomes).toContain('old+')
+      expect(outcomes.join()).not.toContain('The process has ended')
+    },
+  )
 })
 
 describe('a process that is interrupted after an fsync', () => {
@@ -329,12 +338,12 @@ describe('the report', () => {
 
   test('names the call that is interrupted', async () => {
     const report = await readReport(writers['unlinkSync before a rename'], sources.kill)
-    expect(report).toMatch(/interrupts renameSync\('source', 'a'\).* before it can rename the file/)
+    expect(report).toMatch(/interrupts renameSync\('source', 'a'\).* before the rename/)
   })
 
   test('says that the file is left empty', async () => {
     const report = await readReport(writers.writeFileSync, sources.kill)
-    expect(report).toContain('before it can write the file, which is left empty')
+    expect(report).toContain('before the write, so the file is left empty')
   })
 
   test('names a file by its old name if a crash has undone its rename', async () => {

@@ -2,12 +2,7 @@
 // sent. It takes effect in an event of its own, after the step that sent the message.
 
 import { appendTo } from '../../data/collections.ts'
-import {
-  getActionDuration,
-  getActionSpan,
-  interruptionDelay,
-  isFaultAction,
-} from '../../faults/call-fault.ts'
+import { getActionDuration, getActionSpan, isFaultAction } from '../../faults/call-fault.ts'
 import type {
   CallFault,
   CallPhase,
@@ -101,7 +96,8 @@ export class CallFaults implements CallListener {
   fire(fault: CallFault, call: Call): void {
     const { action, phase, after = 0 } = fault
     if (!this.isActive) return
-    const at = call[phase]!.at + (call.protocol === 'disk' ? interruptionDelay : 0)
+    // Before a disk change the process ends at once, but what it has already sent must still leave.
+    const at = call[phase]!.at + (call.protocol === 'disk' ? 1 : 0)
     if (!isFaultAction(action) && !this.actOnMessage(action, fault, call)) return
     if (call.protocol === 'disk') call.request.hitBy = fault
     else if (fault.before && call.connection === '') this.delayMessage(fault, call, Infinity)
