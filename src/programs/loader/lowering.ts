@@ -1,9 +1,9 @@
 // Lowering rewrites a program's code so that it runs on its emulated process. Free variables are
 // read from the process's global object: `$global`, or `$declared`, a proxy of it that throws for
 // undefined names. Async functions become generators that the runtime (`$lc`) drives, so `await`
-// uses the emulated microtask queue. Writes to possibly shared objects are intercepted. The rewrite
-// splices source text and never moves code to another line, so stack traces keep their line
-// numbers.
+// uses the emulated microtask queue. Writes to possibly shared objects are intercepted, and no
+// `catch` runs in a process that a fault has interrupted. The rewrite splices source text and never
+// moves code to another line, so stack traces keep their line numbers.
 
 import type { ImportKind } from '../../compiler/resolve.ts'
 import { type ColumnShift, findShifts, markOffset, removeMarks } from './column-shifts.ts'
@@ -79,6 +79,8 @@ export class Lowering {
   private constructorStart = -1
   /** The operand of the latest `typeof`, which may be an undeclared variable. */
   private typeofOperand: SyntaxNode | null = null
+  /** Where the outermost `with` statement so far ends. */
+  private withStatementEnd = -1
   private isInAsyncGenerator = false
   /**
    * True inside an async arrow function. Its lowered form has its own `arguments`, which hides the
@@ -146,8 +148,11 @@ export class Lowering {
           ? '($lc.receiver(this,$global))'
           : ' $lc.receiver(this,$global)'
       case 'BlockStatement':
-        if (parent.type !== 'CatchClause') return this.lowerBlock(node)
-        return `{$lc.throwIfInterrupted();${this.lowerBlock(node)}}`
+        if (parent.type === 'CatchClause') return this.lowerCatchBlock(node)
+        return this.lowerBlock(node)
+      case 'WithStatement':
+        this.withStatementEnd = Math.max(this.withStatementEnd, node.end)
+        break
       case 'StaticBlock':
       case 'SwitchCase':
         return this.lowerBlock(node)
@@ -193,6 +198,15 @@ export class Lowering {
         getChildren(node).filter(({ start, end }) => start >= from && end <= to),
       )
     return interceptExpression(node, parent, lowerRange) ?? this.lowerSpan(node)
+  }
+
+  /**
+   * Within `with`, the statement's object may claim the name `$lc`. That name is also missing if the
+   * text of a function is evaluated outside its process.
+   */
+  private lowerCatchBlock(node: SyntaxNode): string {
+    if (node.start < this.withStatementEnd) return this.lowerBlock(node)
+    return `{typeof $lc=='object'&&$lc.throwIfInterrupted();${this.lowerBlock(node)}}`
   }
 
   private recordModuleLoad(

@@ -35,7 +35,15 @@ export function listStatements(body: Node): Node[] {
   if (body.type === 'TryStatement') return listStatements(body.block)
   const isDirective = body.type === 'ExpressionStatement' && body.expression.type === 'Literal'
   const isInert = /^(?:FunctionDeclaration|(?:Empty|Debugger|Break)Statement)$/.test(body.type)
-  return isDirective || isInert ? [] : [body]
+  return isDirective || isInert || isInterruptionCheck(body) ? [] : [body]
+}
+
+/** A program's `catch` is compiled to begin with this statement. */
+function isInterruptionCheck(node: Node): boolean {
+  if (node.type !== 'ExpressionStatement' || node.expression.type !== 'LogicalExpression')
+    return false
+  const { right } = node.expression
+  return isRuntimeCall(right) && Object(right.callee).property?.name === 'throwIfInterrupted'
 }
 
 /** Whether a statement only leaves its function, perhaps under a condition. */

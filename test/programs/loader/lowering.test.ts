@@ -36,3 +36,15 @@ it.each([
   const code = `await { async start() { console.log('a') } }['start']()\n${rest}`
   expect(runProgram(writeTempFile(code, 'main.mjs'))).toEqual(lines)
 })
+
+it('runs a catch block within a `with` whose object claims every name', () => {
+  const [lines] = runTwice(`
+    const evaluate = new Function('scope', 'with (scope) try { throw 1 } catch { return "caught" }')
+    log(evaluate(new Proxy({}, { has: () => true })))`)
+  expect(lines).toEqual(['caught'])
+})
+
+it('gives a function with a catch block a text that runs outside its process', () => {
+  const [[text]] = runTwice(`log(String(() => { try { throw 1 } catch { return 'caught' } }))`)
+  expect(new Function(`return ${text}`)()()).toBe('caught')
+})
