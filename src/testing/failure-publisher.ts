@@ -76,7 +76,7 @@ export class FailurePublisher {
   }
 
   /**
-   * @param origin A sentence that says which run failed.
+   * @param origin Text that says which runs failed.
    * @param corpus The folder in which to save it, if any.
    */
   announce(record: FailureRecord, origin: string | undefined, corpus?: string): void {

@@ -22,7 +22,7 @@ const messageLengthMax = 200
 /**
  * Reports a failure before it is shrunk, in at most three lines. It writes to stderr, because a test
  * runner holds back `console` while a test is busy.
- * @param origin A sentence that says which run failed.
+ * @param origin Text that says which runs failed.
  * @param path The file in which it was saved, if any.
  */
 export function announceFailure(
@@ -41,7 +41,7 @@ export function announceFailure(
   const text = truncateLine(isSuite ? violation.split('\n', 1)[0]! : violation, messageLengthMax)
   const lines = [
     `lightcone: '${title}' fails: ${text}`,
-    origin,
+    ...origin.split('\n'),
     path === undefined ? '' : `Until it is shrunk, it is stored in ${path}.`,
   ]
   output.write(`${lines.filter(Boolean).join('\n  ')}\n`)

@@ -48,3 +48,14 @@ it.each([
   expect(lines).toHaveLength(3)
   expect(lines[0]!.slice(-end.length)).toBe(end)
 })
+
+it('indents each line that says which runs failed', () => {
+  const texts: string[] = []
+  const origin = 'Seed 1 fails.\nA different failure occurs in seed 2.'
+  announceFailure('store', { property: 'safe', message: '' }, origin, undefined, {
+    write: (text) => texts.push(text),
+  })
+  expect(texts).toEqual([
+    "lightcone: 'store' fails: safe is violated\n  Seed 1 fails.\n  A different failure occurs in seed 2.\n",
+  ])
+})
