@@ -20,8 +20,8 @@ import {
 const messageLengthMax = 200
 
 /**
- * Reports a failure before it is shrunk, in at most three lines. It writes to stderr, because a test
- * runner holds back `console` while a test is busy.
+ * Reports a failure briefly before it is shrunk. It writes to stderr, because a test runner
+ * holds back `console` while a test is busy.
  * @param origin Text that says which runs failed.
  * @param path The file in which it was saved, if any.
  */
