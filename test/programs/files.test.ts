@@ -1,4 +1,6 @@
+import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import {
   at,
@@ -40,6 +42,45 @@ function possibleContents(
     ...new Set(Array.from({ length: 30 }, (_, seed) => runAndGetOutput(world, seed).join())),
   ].sort()
 }
+
+describe.each(['writeFile', 'appendFile'])('the option flush of %s', { tags: 'slow' }, (name) => {
+  const utf8 = `{ flush: true, encoding: 'utf8' }`
+  const useHandle = (call: string) => `fs.promises.open('a', 'a').then((file) => ${call})`
+
+  function syncsInNode(code: string): boolean {
+    const file = writeTempFile(`const fs = require('fs')
+      fs.promises.open(__filename).then((file) => {
+        const targets = [[fs, 'fsync'], [fs, 'fsyncSync'], [Object.getPrototypeOf(file), 'sync']]
+        for (const [owner, key] of targets) owner[key] = () => process.exit(console.log('synced'))
+        ${code}
+      })`)
+    const options = { cwd: dirname(file), encoding: 'utf8', stdio: 'pipe' }
+    return execFileSync(process.execPath, [file], options).includes('synced')
+  }
+
+  it.for([
+    [`fs.${name}Sync('a', 'new', { flush: true })`, true],
+    [`fs.${name}Sync('a', 'new', ${utf8})`, false],
+    [`fs.${name}Sync('a', 'new', { flush: true, encoding: 'utf-8' })`, false],
+    [`fs.${name}Sync('a', 'new', { flush: true, encoding: 'UTF-8' })`, true],
+    [`fs.${name}Sync('a', 'new', { flush: true, encoding: 'latin1' })`, true],
+    [`fs.${name}Sync('a', Buffer.from('new'), ${utf8})`, true],
+    [`fs.${name}Sync(fs.openSync('a', 'a'), 'new', { flush: true })`, true],
+    [`fs.${name}Sync(fs.openSync('a', 'a'), 'new', ${utf8})`, false],
+    [`fs.${name}('a', 'new', ${utf8}, () => {})`, true],
+    [`fs.${name}(fs.openSync('a', 'a'), 'new', ${utf8}, () => {})`, true],
+    [`fs.promises.${name}('a', 'new', ${utf8})`, true],
+    [`fs.promises.${name}('a', ['new'], ${utf8})`, true],
+    [useHandle(`fs.promises.${name}(file, 'new', { flush: true })`), false],
+    [useHandle(`file.${name}('new', { flush: true })`), false],
+    [useHandle(`file.${name}(['new'], { flush: true })`), false],
+  ])('follows Node.js in %s', ([code, syncs]) => {
+    expect(syncsInNode(code)).toBe(syncs)
+    const contents = possibleContents(code)
+    expect(contents.some((text) => text.endsWith('new'))).toBe(true)
+    expect(contents.includes('old')).toBe(!syncs)
+  })
+})
 
 describe('a crash leaves', () => {
   const synced = `fs.appendFileSync('a', '12', { flush: true })`

@@ -39,8 +39,8 @@ interface RunningCall extends WritingCall {
   changedAt?: Micros
   /** Describes its short write, if it had one. */
   shortWrite?: string
-  /** Whether the disk has only pretended to sync. */
-  isSyncIgnored?: boolean
+  /** Says why it has synced nothing, although it should have. */
+  ignoredSync?: string
   /** Whether a fault has ended the process within it. */
   isInterrupted?: boolean
 }
@@ -154,7 +154,7 @@ export class FileActivity {
         } else
           report(
             (/^writev?$/.test(name) && call.shortWrite) ||
-              (call.isSyncIgnored && ' succeeds, but the disk syncs nothing') ||
+              call.ignoredSync ||
               formatFileResult(name, args, step.value, this.getTime()) ||
               (truncates ? ' leaves the file empty' : isSync ? '' : ' completes'),
           )
@@ -293,11 +293,19 @@ export class FileActivity {
   }
 
   noteSync(inode: Inode, isIgnored: boolean): void {
+    if (isIgnored) this.noteIgnoredSync(' succeeds, but the disk syncs nothing')
+    else if (this.fileCall) this.writes.noteSync(this.fileCall, inode)
+  }
+
+  noteIgnoredFlush(): void {
+    this.noteIgnoredSync(' does not sync, because Node ignores flush in this call')
+  }
+
+  private noteIgnoredSync(outcome: string): void {
     const call = this.fileCall
     if (call === null) return
-    call.isSyncIgnored = isIgnored
-    if (isIgnored) this.writes.noteDisturbance(call)
-    else this.writes.noteSync(call, inode)
+    call.ignoredSync = outcome
+    this.writes.noteDisturbance(call)
   }
 
   /** Call this before the change is applied. */

@@ -10,6 +10,7 @@ import {
   checkData,
   type File,
   type FileOptions,
+  findDescriptor,
   normalizeOptions,
   writeAll,
   writeToFile,
@@ -81,12 +82,14 @@ function isIterable(data: unknown): data is object {
 function createChunkedWriter(flag: string) {
   return (file: File, data: unknown, rawOptions?: FileOptions): IoSteps<void> => {
     const options = normalizeOptions(rawOptions)
+    // Node syncs only a file that this call has opened.
+    const ignoresFlush = findDescriptor(file) !== undefined
     if (isIterable(data))
-      return writeToFile(file, flag, options, (fd) =>
+      return writeToFile(file, flag, options, ignoresFlush, (fd) =>
         new ChunkWriter(fd, options).writeIterable(data),
       )
     checkData(data)
-    return writeToFile(file, flag, options, (fd) =>
+    return writeToFile(file, flag, options, ignoresFlush, (fd) =>
       new ChunkWriter(fd, options).writeBytes(toBuffer(data, options.encoding)),
     )
   }

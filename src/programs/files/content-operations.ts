@@ -3,6 +3,7 @@
 
 import { constants } from 'node:fs'
 import { getOutput } from '../builtins/standard-streams.ts'
+import { currentProcess } from '../emulated-process.ts'
 import { toBuffer } from '../sockets/packets.ts'
 import { createAbortError, createFileError, createInvalidArgTypeError } from '../system-error.ts'
 import type { IoSteps } from './io-steps.ts'
@@ -94,6 +95,12 @@ function* read(fd: number, view: ArrayBufferView, ...args: unknown[]): IoSteps<n
   return getOpenFiles().read(fd, target.length, position).copy(target)
 }
 
+/** Returns `undefined` for a path. */
+export function findDescriptor(file: File): number | undefined {
+  const fdOrPath: unknown = Object(file).fd ?? file
+  return typeof fdOrPath === 'number' ? fdOrPath : undefined
+}
+
 /**
  * Runs `use` with a descriptor for `file`. If `file` is a path, opens it first and closes it
  * afterwards.
@@ -105,8 +112,8 @@ function* withOpenFile<Result>(
   use: (fd: number) => IoSteps<Result>,
 ): IoSteps<Result> {
   if (signal?.aborted) throw createAbortError(signal)
-  const fdOrPath: unknown = Object(file).fd ?? file
-  if (typeof fdOrPath === 'number') return yield* use(fdOrPath)
+  const givenFd = findDescriptor(file)
+  if (givenFd !== undefined) return yield* use(givenFd)
   yield 'read'
   const fd = metadataWrites.open(file as Path, flag ?? defaultFlag, mode)
   try {
@@ -131,25 +138,40 @@ export function checkData(data: unknown): asserts data is Data {
     throw createInvalidArgTypeError('data', 'string', data)
 }
 
-/** Like `withOpenFile`, and follows the option `flush`. */
+/** Like `withOpenFile`, and follows the option `flush`, except in calls in which Node ignores it. */
 export function writeToFile(
   file: File,
   defaultFlag: string,
   options: FileOptions,
+  ignoresFlush: boolean,
   writeData: (fd: number) => IoSteps<void>,
 ): IoSteps<void> {
   return withOpenFile(file, defaultFlag, options, function* (fd) {
     yield* writeData(fd)
-    if (options.flush) yield* fsync(fd)
+    if (!options.flush) return
+    if (ignoresFlush) currentProcess().describer?.files.noteIgnoredFlush()
+    else yield* fsync(fd)
   })
 }
 
-function createFileWriter(flag: string) {
+function createFileWriter(flag: string, form: 'callback' | 'sync') {
   return (file: File, data: Data, rawOptions?: FileOptions): IoSteps<void> => {
     checkData(data)
     const options = normalizeOptions(rawOptions)
-    return writeToFile(file, flag, options, (fd) => writeAll(fd, toBuffer(data, options.encoding)))
+    const { encoding } = options
+    // Node's `writeFileSync` has a fast path for such data, which does not sync (lib/fs.js).
+    const ignoresFlush =
+      form === 'sync' && typeof data === 'string' && (encoding === 'utf8' || encoding === 'utf-8')
+    return writeToFile(file, flag, options, ignoresFlush, (fd) =>
+      writeAll(fd, toBuffer(data, encoding)),
+    )
   }
+}
+
+/** `writeFileSync` and `appendFileSync`. */
+export const syncWrites = {
+  writeFile: createFileWriter('w', 'sync'),
+  appendFile: createFileWriter('a', 'sync'),
 }
 
 /** Follows `uv__fs_copyfile` of libuv, which removes the target after any error once it is open. */
@@ -182,8 +204,8 @@ export const contentOperations = {
   fsync,
   fdatasync: fsync,
   readFile,
-  writeFile: createFileWriter('w'),
-  appendFile: createFileWriter('a'),
+  writeFile: createFileWriter('w', 'callback'),
+  appendFile: createFileWriter('a', 'callback'),
   writev: (fd: number, views: ArrayBufferView[], position?: number) =>
     write(fd, Buffer.concat(views.map((view) => toBuffer(view))), { position }),
   *readv(fd: number, views: ArrayBufferView[], position?: number): IoSteps<number> {

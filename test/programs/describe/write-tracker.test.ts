@@ -94,6 +94,13 @@ describe('the single calls stay', () => {
     },
   )
 
+  test.for([
+    `fs.writeFileSync('a', data, { encoding: 'utf8', flush: true })`,
+    `await (await fsp.open('a', 'a')).appendFile(data, { flush: true })`,
+  ])('if Node ignores flush in %s', (code) => {
+    expect(listActions(code).join()).toContain('does not sync, because Node ignores flush')
+  })
+
   test('if a crash hits a blocking call', () => {
     expect(listActions(replaceSync, [at(500, crash('app'))]).join()).toMatch(
       /^openSync.*writeSync.*fsyncSync\('b'\) never returns,(?!.*rename).*interrupts fsyncSync/,
