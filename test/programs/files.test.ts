@@ -43,14 +43,14 @@ function possibleContents(
   ].sort()
 }
 
-describe.each(['writeFile', 'appendFile'])('the option flush of %s', { tags: 'slow' }, (name) => {
+describe('the option flush', { tags: 'slow' }, () => {
   const utf8 = `{ flush: true, encoding: 'utf8' }`
   const useHandle = (call: string) => `fs.promises.open('a', 'a').then((file) => ${call})`
 
   function syncsInNode(code: string): boolean {
     const file = writeTempFile(`const fs = require('fs')
-      fs.promises.open(__filename).then((file) => {
-        const targets = [[fs, 'fsync'], [fs, 'fsyncSync'], [Object.getPrototypeOf(file), 'sync']]
+      fs.promises.open(__filename).then((self) => {
+        const targets = [[fs, 'fsync'], [fs, 'fsyncSync'], [Object.getPrototypeOf(self), 'sync']]
         for (const [owner, key] of targets) owner[key] = () => process.exit(console.log('synced'))
         ${code}
       })`)
@@ -58,7 +58,7 @@ describe.each(['writeFile', 'appendFile'])('the option flush of %s', { tags: 'sl
     return execFileSync(process.execPath, [file], options).includes('synced')
   }
 
-  it.for([
+  const listCalls = (name: string) => [
     [`fs.${name}Sync('a', 'new', { flush: true })`, true],
     [`fs.${name}Sync('a', 'new', ${utf8})`, false],
     [`fs.${name}Sync('a', 'new', { flush: true, encoding: 'utf-8' })`, false],
@@ -74,12 +74,36 @@ describe.each(['writeFile', 'appendFile'])('the option flush of %s', { tags: 'sl
     [useHandle(`fs.promises.${name}(file, 'new', { flush: true })`), false],
     [useHandle(`file.${name}('new', { flush: true })`), false],
     [useHandle(`file.${name}(['new'], { flush: true })`), false],
-  ])('follows Node.js in %s', ([code, syncs]) => {
-    expect(syncsInNode(code)).toBe(syncs)
-    const contents = possibleContents(code)
-    expect(contents.some((text) => text.endsWith('new'))).toBe(true)
-    expect(contents.includes('old')).toBe(!syncs)
-  })
+  ]
+
+  // A stream's program exits where a server would acknowledge the write.
+  const exit = '() => process.exit()'
+  const closing = `fs.createWriteStream('a', { flush: true })`
+  const keptOpen = `fs.createWriteStream('a', { flush: true, autoClose: false })`
+  const streams = [
+    [`${closing}.end('new', ${exit})`, false],
+    [`${closing}.end('new').on('finish', ${exit})`, false],
+    [`${closing}.end('new').on('close', ${exit})`, true],
+    [`${closing}.end('new').close(${exit})`, true],
+    [`require('stream').finished(${closing}.end('new'), ${exit})`, true],
+    [`require('stream').pipeline(['new'], ${closing}, ${exit})`, true],
+    [`const file = ${closing}; file.write('new', () => file.destroy())`, true],
+    [`${keptOpen}.end('new')`, false],
+    [`${keptOpen}.end('new').close(${exit})`, true],
+    [`const file = ${keptOpen}; file.write('new'); file.close(${exit})`, true],
+    [useHandle(`file.createWriteStream({ flush: true }).end('new').on('close', ${exit})`), true],
+    [useHandle(`file.createWriteStream({ flush: true, autoClose: false }).end('new')`), false],
+  ]
+
+  it.for([...['writeFile', 'appendFile'].flatMap(listCalls), ...streams])(
+    'follows Node.js in %s',
+    ([code, syncs]) => {
+      expect(syncsInNode(code)).toBe(syncs)
+      const contents = possibleContents(code)
+      expect(contents.some((text) => text.endsWith('new'))).toBe(true)
+      expect(contents.includes('old')).toBe(!syncs)
+    },
+  )
 })
 
 describe('a crash leaves', () => {

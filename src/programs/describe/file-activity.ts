@@ -297,8 +297,8 @@ export class FileActivity {
     else if (this.fileCall) this.writes.noteSync(this.fileCall, inode)
   }
 
-  noteIgnoredFlush(): void {
-    this.noteIgnoredSync(' does not sync, because Node ignores flush in this call')
+  noteIgnoredFlush(condition: string): void {
+    this.noteIgnoredSync(` does not sync, because Node ignores flush ${condition}`)
   }
 
   private noteIgnoredSync(outcome: string): void {

@@ -83,7 +83,7 @@ function createChunkedWriter(flag: string) {
   return (file: File, data: unknown, rawOptions?: FileOptions): IoSteps<void> => {
     const options = normalizeOptions(rawOptions)
     // Node syncs only a file that this call has opened.
-    const ignoresFlush = findDescriptor(file) !== undefined
+    const ignoresFlush = findDescriptor(file) !== undefined && 'on a FileHandle'
     if (isIterable(data))
       return writeToFile(file, flag, options, ignoresFlush, (fd) =>
         new ChunkWriter(fd, options).writeIterable(data),

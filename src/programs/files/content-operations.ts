@@ -138,19 +138,23 @@ export function checkData(data: unknown): asserts data is Data {
     throw createInvalidArgTypeError('data', 'string', data)
 }
 
-/** Like `withOpenFile`, and follows the option `flush`, except in calls in which Node ignores it. */
+/**
+ * Like `withOpenFile`, and follows the option `flush`.
+ * @param ignoresFlush if Node ignores that option in this call, a phrase for reports that says when
+ */
 export function writeToFile(
   file: File,
   defaultFlag: string,
   options: FileOptions,
-  ignoresFlush: boolean,
+  ignoresFlush: string | false,
   writeData: (fd: number) => IoSteps<void>,
 ): IoSteps<void> {
   return withOpenFile(file, defaultFlag, options, function* (fd) {
     yield* writeData(fd)
     if (!options.flush) return
-    if (ignoresFlush) currentProcess().describer?.files.noteIgnoredFlush()
-    else yield* fsync(fd)
+    if (!ignoresFlush) yield* fsync(fd)
+    else if (!getOpenFiles().syncsEachWrite(fd))
+      currentProcess().describer?.files.noteIgnoredFlush(ignoresFlush)
   })
 }
 
@@ -160,8 +164,8 @@ function createFileWriter(flag: string, form: 'callback' | 'sync') {
     const options = normalizeOptions(rawOptions)
     const { encoding } = options
     // Node's `writeFileSync` has a fast path for such data, which does not sync (lib/fs.js).
-    const ignoresFlush =
-      form === 'sync' && typeof data === 'string' && (encoding === 'utf8' || encoding === 'utf-8')
+    const isUtf8 = typeof data === 'string' && (encoding === 'utf8' || encoding === 'utf-8')
+    const ignoresFlush = form === 'sync' && isUtf8 && `with encoding: '${encoding}'`
     return writeToFile(file, flag, options, ignoresFlush, (fd) =>
       writeAll(fd, toBuffer(data, encoding)),
     )
@@ -169,7 +173,7 @@ function createFileWriter(flag: string, form: 'callback' | 'sync') {
 }
 
 /** `writeFileSync` and `appendFileSync`. */
-export const syncWrites = {
+export const blockingWrites = {
   writeFile: createFileWriter('w', 'sync'),
   appendFile: createFileWriter('a', 'sync'),
 }

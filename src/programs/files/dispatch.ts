@@ -7,7 +7,7 @@ import { type AnyFunction, type Callback, toCallbackArgs } from '../builtins/cal
 import { currentProcess } from '../emulated-process.ts'
 import { spawn } from '../loop/coroutines.ts'
 import { TypedEmulatedPromise, whenSettled } from '../loop/promise.ts'
-import { contentOperations, syncWrites } from './content-operations.ts'
+import { blockingWrites, contentOperations } from './content-operations.ts'
 import { directoryOperations } from './directory-operations.ts'
 import { FileCall, runStep, startBlockingCall } from './file-call.ts'
 import { type IoKind, type IoStep, type IoSteps, isDataStep, type SourceStep } from './io-steps.ts'
@@ -38,7 +38,7 @@ export const fsOperations = {
   ...directoryOperations,
 } as unknown as Record<string, FsOperation>
 
-const syncOperations = { ...fsOperations, ...syncWrites } as Record<string, FsOperation>
+const blockingOperations = { ...fsOperations, ...blockingWrites } as Record<string, FsOperation>
 
 /**
  * Returns the scenario's latency for this kind of I/O, or else draws one from the program's range.
@@ -81,7 +81,7 @@ function startOperation(
 }
 
 export function callSync(name: string, args: unknown[]): unknown {
-  const steps = startOperation(name, args, true, syncOperations[name])
+  const steps = startOperation(name, args, true, blockingOperations[name])
   let request: LocalTransfer | undefined
   for (let step = steps.next(); ; step = runStep(steps, request)) {
     if (step.done) {

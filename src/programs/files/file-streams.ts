@@ -102,7 +102,10 @@ const commonMethods = {
     else callWithCallback('close', [fd], (closeError) => done(error ?? closeError))
   },
   close(this: FileStream, callback: () => void = () => {}): void {
-    stream.finished(this, () => callback())
+    // Without `autoClose`, `finished` would not wait for the sync.
+    if (this.options.flush && !this.closed)
+      this.once('close', callback).once('finish', () => this.destroy())
+    else stream.finished(this, () => callback())
     if (this.writable) this.end(() => this.destroy())
     else if (!this.writableEnded || this.writableFinished) this.destroy()
   },
@@ -152,9 +155,16 @@ Object.assign(WriteStream.prototype, commonMethods, {
       done,
     )
   },
-  _final(this: FileStream, done: Callback): void {
-    if (this.options.flush) callWithCallback('fsync', [this.fd], done)
-    else done(null)
+  // This method delays `finish` by a tick, on which the order of released runs depends.
+  _final(done: Callback): void {
+    done(null)
+  },
+  /** As in Node, `flush` syncs when the file is closed, which is after `finish`. */
+  _destroy(this: FileStream, error: unknown, done: Callback): void {
+    const close = (syncError?: unknown) =>
+      commonMethods._destroy.call(this, error ?? syncError, done)
+    if (this.options.flush && this.fd !== null) callWithCallback('fsync', [this.fd], close)
+    else close()
   },
 })
 

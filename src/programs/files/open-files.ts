@@ -195,7 +195,12 @@ class OpenFiles {
     const count = this.volume.write(file, offset, bytes, change)
     if (flags & O_APPEND) currentProcess().describer?.files.noteAppend()
     if (position < 0) file.position = offset + count
-    return { count, needsSync: (flags & (O_SYNC | O_DSYNC)) !== 0 }
+    return { count, needsSync: this.syncsEachWrite(fd) }
+  }
+
+  /** Whether a descriptor is open with O_SYNC or O_DSYNC. */
+  syncsEachWrite(fd: number): boolean {
+    return ((this.descriptors[fd]?.flags ?? 0) & (O_SYNC | O_DSYNC)) !== 0
   }
 
   private noteMissing(path: Path): void {

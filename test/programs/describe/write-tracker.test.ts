@@ -65,6 +65,10 @@ describe('a completed write is one action', () => {
     [`fs.appendFileSync('new', data + '\\n')`, 'appends to new: {term: 2}'],
     [`fs.writeSync(fs.openSync('wal', 'as'), '[3]\\n')`, 'appends to and syncs wal: [3]'],
     [
+      `fs.appendFileSync('wal', '[3]\\n', { encoding: 'utf8', flag: 'as', flush: true })`,
+      'appends to and syncs wal: [3]',
+    ],
+    [
       `fs.writeFileSync('wal', ''); fs.appendFileSync('wal', '[1]\\n')`,
       'writes wal: - [2] at the end',
     ],
@@ -95,10 +99,10 @@ describe('the single calls stay', () => {
   )
 
   test.for([
-    `fs.writeFileSync('a', data, { encoding: 'utf8', flush: true })`,
-    `await (await fsp.open('a', 'a')).appendFile(data, { flush: true })`,
-  ])('if Node ignores flush in %s', (code) => {
-    expect(listActions(code).join()).toContain('does not sync, because Node ignores flush')
+    [`fs.writeFileSync('a', data, { encoding: 'utf8', flush: true })`, "with encoding: 'utf8'"],
+    [`await (await fsp.open('a', 'a')).appendFile(data, { flush: true })`, 'on a FileHandle'],
+  ])('if Node ignores flush in %s', ([code, condition]) => {
+    expect(listActions(code).join()).toContain(`because Node ignores flush ${condition}`)
   })
 
   test('if a crash hits a blocking call', () => {
