@@ -88,11 +88,25 @@ describe('the option flush', { tags: 'slow' }, () => {
     [`require('stream').finished(${closing}.end('new'), ${exit})`, true],
     [`require('stream').pipeline(['new'], ${closing}, ${exit})`, true],
     [`const file = ${closing}; file.write('new', () => file.destroy())`, true],
+    [
+      `const file = ${closing}; file.write('new'); file.close(); require('stream').finished(file, ${exit})`,
+      true,
+    ],
+    [`const file = ${closing}; file.end('new').on('close', () => file.close(${exit}))`, true],
+    [
+      `new Blob(['new']).stream().pipeTo(require('stream').Writable.toWeb(${closing})).then(${exit})`,
+      true,
+    ],
     [`${keptOpen}.end('new')`, false],
     [`${keptOpen}.end('new').close(${exit})`, true],
     [`const file = ${keptOpen}; file.write('new'); file.close(${exit})`, true],
     [useHandle(`file.createWriteStream({ flush: true }).end('new').on('close', ${exit})`), true],
-    [useHandle(`file.createWriteStream({ flush: true, autoClose: false }).end('new')`), false],
+    [
+      useHandle(
+        `file.createWriteStream({ flush: true }).end('new', () => file.close().then(${exit}))`,
+      ),
+      true,
+    ],
   ]
 
   it.for([...['writeFile', 'appendFile'].flatMap(listCalls), ...streams])(

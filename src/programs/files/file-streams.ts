@@ -2,6 +2,7 @@
 
 import type { Duplex } from 'node:stream'
 import { inherits } from 'node:util'
+import { isObject } from '../../simulator/data/kind.ts'
 import type { Callback } from '../builtins/callbacks.ts'
 import { stream } from '../builtins/streams.ts'
 import { currentProcess } from '../emulated-process.ts'
@@ -102,10 +103,7 @@ const commonMethods = {
     else callWithCallback('close', [fd], (closeError) => done(error ?? closeError))
   },
   close(this: FileStream, callback: () => void = () => {}): void {
-    // Without `autoClose`, `finished` would not wait for the sync.
-    if (this.options.flush && !this.closed)
-      this.once('close', callback).once('finish', () => this.destroy())
-    else stream.finished(this, () => callback())
+    stream.finished(this, () => callback())
     if (this.writable) this.end(() => this.destroy())
     else if (!this.writableEnded || this.writableFinished) this.destroy()
   },
@@ -146,6 +144,17 @@ function writeAll(fileStream: FileStream, chunks: Buffer[], done: Callback): voi
   })
 }
 
+/**
+ * Whether this is a file's stream that syncs when it closes the file, after `finish`, as one with
+ * `flush` does in Node. That of a `FileHandle` syncs earlier here, since closing the handle does
+ * not wait for its stream.
+ */
+export function syncsOnClose(target: object): boolean {
+  if (!(target instanceof WriteStream)) return false
+  const { flush = false, fd } = (target as FileStream).options
+  return flush && !isObject(fd)
+}
+
 Object.assign(WriteStream.prototype, commonMethods, {
   destroySoon: stream.Writable.prototype.end,
   _writev(this: FileStream, chunks: { chunk: Buffer }[], done: Callback): void {
@@ -155,16 +164,23 @@ Object.assign(WriteStream.prototype, commonMethods, {
       done,
     )
   },
-  // This method delays `finish` by a tick, on which the order of released runs depends.
-  _final(done: Callback): void {
-    done(null)
+  _final(this: FileStream, done: Callback): void {
+    if (this.options.flush && !syncsOnClose(this)) callWithCallback('fsync', [this.fd], done)
+    else done(null)
   },
-  /** As in Node, `flush` syncs when the file is closed, which is after `finish`. */
   _destroy(this: FileStream, error: unknown, done: Callback): void {
     const close = (syncError?: unknown) =>
       commonMethods._destroy.call(this, error ?? syncError, done)
-    if (this.options.flush && this.fd !== null) callWithCallback('fsync', [this.fd], close)
+    if (syncsOnClose(this) && this.fd !== null) callWithCallback('fsync', [this.fd], close)
     else close()
+  },
+  close(this: FileStream, callback: () => void = () => {}): void {
+    if (!syncsOnClose(this)) commonMethods.close.call(this, callback)
+    else if (this.closed) nextTick(callback)
+    else {
+      if (this.options.autoClose === false) this.once('finish', () => this.destroy())
+      this.once('close', callback).end()
+    }
   },
 })
 

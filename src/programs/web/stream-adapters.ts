@@ -4,6 +4,7 @@
 import type { Duplex, Writable } from 'node:stream'
 import type * as WebStreams from 'node:stream/web'
 import { getWebStreams, stream, toWeb } from '../builtins/streams.ts'
+import { syncsOnClose } from '../files/file-streams.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
 
 function toWebWritable(target: Writable): WebStreams.WritableStream {
@@ -16,7 +17,10 @@ function toWebWritable(target: Writable): WebStreams.WritableStream {
       target.on('error', (error) => controller.error(error))
     },
     write: (chunk) => toPromise((done) => target.write(chunk, done)),
-    close: () => toPromise((done) => target.end(done)),
+    close: () =>
+      toPromise((done) =>
+        syncsOnClose(target) ? stream.finished(target.end(), done) : target.end(done),
+      ),
     abort(reason) {
       target.destroy(reason)
     },
