@@ -13,7 +13,7 @@ import { type Run, Simulation } from '../../simulator/simulation/simulation.ts'
 import { type LongerWait, terminationName } from '../run/run-state.ts'
 import { type TestRun, testNodeName } from '../run/test-run.ts'
 
-/** Ten years. Idle time costs nothing, so the events limit the run. */
+/** Ten years. Idle time costs little, so the events limit the run. */
 const extension = minutes(10 * 365 * 24 * 60)
 
 /** The part of `InlineScenario` that repeats a run. */
@@ -63,6 +63,7 @@ function runWithoutLimit(inline: RepeatableTest, run: EndedRun, eventsMax: numbe
   const { until: _end, ...plan } = run.plan
   const variant = selectVariant(inline.scenario, plan)
   const simulation = new Simulation({ ...variant, until: variant.until + extension }, { plan })
+  simulation.components.connections.transport.probeBackoffFrom = run.endedAt
   simulation.runUntil(run.endedAt)
   const { state, control, incarnations } = inline.latestRun
   const isExtended =

@@ -1,6 +1,7 @@
-import { minutes, races, seconds, serviceFaults } from 'lightcone'
+import { connect, createServer } from 'node:net'
+import { isolate, minutes, races, seconds, serviceFaults } from 'lightcone'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { createCorpus } from '../../testing/temporary-corpus.ts'
 import { catchFailure } from '../run-once.ts'
 
@@ -60,6 +61,37 @@ test.for<[string, Body]>([
   const { message, savedCount } = await fail(body)
   expect(message).toContain('The test does not finish')
   expect(savedCount).toBe(1)
+})
+
+// Like those of a database, these connections get a probe every second.
+describe('beside a connection with keep-alive probes', { tags: 'slow' }, () => {
+  const options = { network: { connections: { socketKeepAlive: true } } }
+  const threeWeeks = 21 * 86_400_000
+
+  function connectToServer(sim: Sim) {
+    sim.node('server', () => createServer((peer) => peer.on('error', () => {})).listen(80))
+    return connect(80, 'server').on('error', () => {})
+  }
+
+  test('a deadlock is saved as a hang', async () => {
+    const { message, savedCount } = await fail((sim) => {
+      connectToServer(sim)
+      return never()
+    }, options)
+    expect(message).toContain('The test does not finish')
+    expect(savedCount).toBe(1)
+  })
+
+  test('a probe still notices an outage weeks later', async () => {
+    const { message, savedCount } = await fail(async (sim) => {
+      const socket = connectToServer(sim)
+      await new Promise((done) => setTimeout(done, threeWeeks))
+      await sim.inject(isolate('server'))
+      await new Promise((done) => socket.on('close', done))
+    }, options)
+    expect(message).toContain('the body returns at')
+    expect(savedCount).toBe(0)
+  })
 })
 
 test('a recovery that outlasts the time added for its fault is saved', async () => {
