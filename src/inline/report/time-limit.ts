@@ -16,6 +16,9 @@ import { type TestRun, testNodeName } from '../run/test-run.ts'
 /** Ten years. Idle time costs little, so the events limit the run. */
 const extension = minutes(10 * 365 * 24 * 60)
 
+/** For this long, keep-alive probes and fault triggers keep their intervals. */
+const exactTime = minutes(180)
+
 /** The part of `InlineScenario` that repeats a run. */
 interface RepeatableTest {
   readonly scenario: Scenario
@@ -63,7 +66,7 @@ function runWithoutLimit(inline: RepeatableTest, run: EndedRun, eventsMax: numbe
   const { until: _end, ...plan } = run.plan
   const variant = selectVariant(inline.scenario, plan)
   const simulation = new Simulation({ ...variant, until: variant.until + extension }, { plan })
-  simulation.components.connections.transport.probeBackoffFrom = run.endedAt
+  simulation.components.eventList.backoffFrom = run.endedAt + exactTime
   simulation.runUntil(run.endedAt)
   const { state, control, incarnations } = inline.latestRun
   const isExtended =

@@ -1,5 +1,5 @@
 import { connect, createServer } from 'node:net'
-import { isolate, minutes, races, seconds, serviceFaults } from 'lightcone'
+import { faultTrigger, isolate, minutes, races, seconds, serviceFaults } from 'lightcone'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { describe, expect, test } from 'vitest'
 import { createCorpus } from '../../testing/temporary-corpus.ts'
@@ -66,7 +66,6 @@ test.for<[string, Body]>([
 // Like those of a database, these connections get a probe every second.
 describe('beside a connection with keep-alive probes', { tags: 'slow' }, () => {
   const options = { network: { connections: { socketKeepAlive: true } } }
-  const threeWeeks = 21 * 86_400_000
 
   function connectToServer(sim: Sim) {
     sim.node('server', () => createServer((peer) => peer.on('error', () => {})).listen(80))
@@ -82,16 +81,25 @@ describe('beside a connection with keep-alive probes', { tags: 'slow' }, () => {
     expect(savedCount).toBe(1)
   })
 
-  test('a probe still notices an outage weeks later', async () => {
+  test.for([
+    ['a short outage after two hours', 2, { lasts: seconds(5) }],
+    ['a lasting outage after three weeks', 21 * 24, {}],
+  ])('a probe still notices %s', async ([, hours, duration]) => {
     const { message, savedCount } = await fail(async (sim) => {
       const socket = connectToServer(sim)
-      await new Promise((done) => setTimeout(done, threeWeeks))
-      await sim.inject(isolate('server'))
+      await new Promise((done) => setTimeout(done, hours * 3_600_000))
+      await sim.inject(isolate('server', duration))
       await new Promise((done) => socket.on('close', done))
     }, options)
     expect(message).toContain('the body returns at')
     expect(savedCount).toBe(0)
   })
+})
+
+test('a deadlock beside a periodic fault trigger is a hang', { tags: 'slow' }, async () => {
+  const trigger = faultTrigger('never', { every: seconds(1), onTimer: () => null })
+  const { message } = await fail(never, { faults: [trigger] })
+  expect(message).toContain('The test does not finish')
 })
 
 test('a recovery that outlasts the time added for its fault is saved', async () => {

@@ -73,6 +73,8 @@ export class EventList {
   readonly queue = new EventQueue()
   /** Indexed by entry number, which starts at 1. */
   readonly payloads: unknown[] = [null]
+  /** When {@link applyBackoff} begins to take effect; `null` for never. */
+  backoffFrom: Micros | null = null
   private readonly capacity: number
 
   /**
@@ -81,6 +83,15 @@ export class EventList {
    */
   constructor(capacity: number) {
     this.capacity = capacity
+  }
+
+  /**
+   * Returns the interval of a periodic entry that does not count as an event, such as a keep-alive
+   * probe. It grows with the time since `backoffFrom`, so that a run of years has few of them.
+   */
+  applyBackoff(interval: Micros): Micros {
+    if (this.backoffFrom === null) return interval
+    return Math.max(interval, Math.floor((this.now - this.backoffFrom) / 100))
   }
 
   /** Schedules an event without a peer or message type. */

@@ -53,6 +53,11 @@ export class RunControls {
     return this.eventList.now
   }
 
+  /** Returns when a periodic timer fires next. */
+  getNextFiring(interval: Micros): Micros {
+    return this.now + this.eventList.applyBackoff(interval)
+  }
+
   /** Whether faults have stopped by a time in µs. */
   isHealedAt(time: Micros): boolean {
     return this.scenario.healAt !== null && time >= this.scenario.healAt

@@ -51,7 +51,7 @@ export class TriggerRunner implements EffectReader, TimerTarget {
     const { onTimer, every } = this.source.trigger
     this.inject(this.evaluate(onTimer!))
     if (every !== undefined && !this.isExhausted())
-      this.controls.setTimer(this.controls.now + every, this)
+      this.controls.setTimer(this.controls.getNextFiring(every), this)
   }
 
   /** Whether it has used up its firings, or its faults would come after all faults must end. */

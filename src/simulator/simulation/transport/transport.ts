@@ -56,11 +56,6 @@ export class Transport {
   delays: MessageDelays | null = null
   /** `null` unless the run needs the names of its calls. */
   calls: CallTracker | null = null
-  /**
-   * Keep-alive probes are not events, so nothing else limits their number in a run of years. After
-   * this time, their interval grows to a hundredth of the time that has passed since.
-   */
-  probeBackoffFrom: Micros | null = null
   private readonly eventList: EventList
   private readonly recorder: RunRecorder
   private readonly network: Network
@@ -362,9 +357,7 @@ export class Transport {
     for (const connectionEnd of isClientPassive ? [end.peer] : ends)
       if (connectionEnd.isAlive && connectionEnd.segments.length === 0)
         this.sendControl(connectionEnd, 'probe')
-    const { now } = this.eventList
-    const backoff = Math.floor((now - (this.probeBackoffFrom ?? now)) / 100)
-    this.schedule(Math.max(this.network.timeouts.keepAlive, backoff), 'keep-alive', end)
+    this.schedule(this.eventList.applyBackoff(this.network.timeouts.keepAlive), 'keep-alive', end)
   }
 
   /** Disconnects an end, unless its failure is pinned to another time. */
