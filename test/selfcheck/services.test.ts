@@ -63,13 +63,12 @@ async function* checkRelations(input: ServiceCase): AsyncGenerator<Alarm> {
   }
   if (!(await fails('bug', { replay: saved.path })))
     yield { name: 'a saved failure passes the bug', detail }
-  const {
-    report,
-    result: pass,
-    observed,
-  } = await runTest(input, 'fix', { seeds, corpus, save: false })
+  const { report } = await runTest(input, 'fix', { seeds, corpus, save: false })
   if (report !== undefined)
     yield { name: 'the fix fails, in its saved failure or a new run', detail: report }
+  if (!input.features.includes('undo')) return
+  // Without the saved failure, whose replay has the label of a systematic run but is not counted.
+  const { result: pass, observed } = await runTest(input, 'fix', { seeds })
   if (observed?.hasSystematicUndo) {
     const { calls, skipped, omittedCalls = [] } = pass.callCoverage!
     if (![...calls, ...skipped.calls, ...omittedCalls].some((call) => call.endsWith('undo')))
@@ -115,6 +114,11 @@ test.for<ServiceCase>([
   { service: 'payments', depth: 1, features: ['fakeStore', 'undo'] },
   { service: 'orders', depth: 2, features: ['fakeStore', 'gateway'] },
 ])('$service on a fake raises no alarm', { tags: 'slow' }, async (input) => {
+  expect(await checkService(input)).toEqual([])
+})
+
+test('a call that only a saved failure reveals raises no alarm', { tags: 'slow' }, async () => {
+  const input: ServiceCase = { service: 'documents', depth: 2, features: ['httpRequest', 'undo'] }
   expect(await checkService(input)).toEqual([])
 })
 
