@@ -1,4 +1,5 @@
 import { type Debugger, type Runtime, Session } from 'node:inspector'
+import { activities, runAsActivity } from '../../simulator/kernel/activity.ts'
 import { assert } from '../../simulator/kernel/errors.ts'
 
 const functionKey = '__lightconeFunction'
@@ -26,9 +27,12 @@ export class DebugSession {
   /** Returns `undefined` if V8 refuses the command. */
   tryPost<Reply>(method: string, parameters: object): Reply | undefined {
     let result: Reply | undefined
-    this.session.post(method, parameters, (error, reply) => {
-      if (error === null) result = reply as Reply
-    })
+    // The breakpoints of one event can take seconds to set, which is no stall of the user's code.
+    runAsActivity(activities.internal, () =>
+      this.session.post(method, parameters, (error, reply) => {
+        if (error === null) result = reply as Reply
+      }),
+    )
     return result
   }
 
