@@ -8,6 +8,7 @@ import {
   callProbe,
   describeInterruptedCode,
   registerProbe,
+  tryWithRegExps,
 } from '../runner/threads/stalled-code.ts'
 import { isDebugging } from '../runner/threads/watchdog.ts'
 import { activities, activityLayout, publishActivity } from '../simulator/kernel/activity.ts'
@@ -89,7 +90,7 @@ function createProbe(status: Int32Array): () => string {
     previous = position
     if (!isStalled) return ''
     const location = describeInterruptedCode(formatter)
-    // Finding the line has counted as progress.
+    // Finding the line may have counted as progress.
     reported = getPosition()
     const stall = `has made no progress for over ${intervalMs / 1000} s of real time`
     return `lightcone: ${describeRun()} ${stall}.${location} If it is in an endless loop, end the process.\n`
@@ -99,5 +100,6 @@ function createProbe(status: Int32Array): () => string {
 function describeRun(): string {
   if (activeSimulation === null) return 'the set-up of a run'
   const { scenario, plan, now } = activeSimulation
-  return `in '${scenario.title}', the run of ${formatRunName(plan.seed)}, at ${formatTime(now)},`
+  const name = tryWithRegExps(() => formatRunName(plan.seed)) ?? `seed ${plan.seed}`
+  return `in '${scenario.title}', the run of ${name}, at ${formatTime(now)},`
 }

@@ -184,6 +184,12 @@ describe('installed from its tarball with the latest dependencies', () => {
     expect(execFileSync(node, args, { encoding: 'utf8' })).toContain('passed')
   })
 
+  it.each(versions)('survives the probe of a stall on Node %s', (version) => {
+    const node = join(getBinFolder(version), 'node')
+    const args = ['node_modules/vitest/vitest.mjs', 'run', 'test/runner/threads/stalled-code']
+    expect(execFileSync(node, args, { encoding: 'utf8' })).toContain('passed')
+  })
+
   it.each(versions)('drains microtasks for inline tests on Node %s', (version) => {
     consumer.copy('test/installed/inline.mjs', 'inline.mjs')
     const output = consumer.run(join(getBinFolder(version), 'node'), 'inline.mjs')

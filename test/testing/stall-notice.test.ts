@@ -49,6 +49,23 @@ await simulated({ title: 'Spins', seed: 7, corpus: false }, async (sim) => {
   ])
 })
 
+test('a stall in a regular expression is reported without running one', {
+  tags: 'slow',
+}, async () => {
+  const folder = writeProject({
+    'backtracks.mjs': `import { simulated } from '${entries}/inline.js'
+const { exec } = RegExp.prototype
+await simulated({ seed: 7, corpus: false }, async (sim) => {
+  await sim.sleep(1)
+  RegExp.prototype.exec = () => process._rawDebug('The probe has run a regular expression.')
+  exec.call(/^(a+)+b/, 'a'.repeat(100))
+})`,
+  })
+  expect(await readNotice(folder, 'backtracks.mjs')).toMatch(
+    /^lightcone: .* seed 7, .* matching a pattern at .*backtracks\.mjs:6:/,
+  )
+})
+
 test('a slow event passes under the setup file, with one notice', { tags: 'slow' }, async () => {
   const hermetic = `${entries}/../inline/hermetic.js`
   const inline = `import { simulated } from '${entries}/inline.js'

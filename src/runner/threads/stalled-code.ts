@@ -3,22 +3,21 @@
 // expression calls a function which the thread has registered in advance: the probe.
 //
 // The interrupted code may be slow but finite, and its run must not depend on real time. So a probe
-// performs no I/O, calls no function that a run has installed, and restores what it changes.
+// performs no I/O, calls no function that a run has installed, and restores what it changes. It uses
+// regular expressions only through `tryWithRegExps`, and only to report a stall.
 
 import type { Session } from 'node:inspector'
 import { findUserFrames, programStacks } from '../../simulator/kernel/stack-frames.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
-import { preserveLastMatch } from './last-match.ts'
+import { isBuiltInFrame, mayBeMatching, preserveRegExpState } from './regexp-state.ts'
 
 const stackFramesMax = 100
 const callersMax = 3
+const probeKey = Symbol.for('lightcone.probe')
 
 /** Lets other threads call `probe` in this one, through `callProbe`. */
 export function registerProbe(probe: () => string | undefined): void {
-  Object.defineProperty(globalThis, Symbol.for('lightcone.probe'), {
-    value: () => preserveLastMatch(probe),
-    configurable: true,
-  })
+  Object.defineProperty(globalThis, probeKey, { value: probe, configurable: true })
 }
 
 /**
@@ -62,6 +61,31 @@ export function callProbe(session: Session, thread: number): Promise<string | un
  * @param formatter Applies the source maps of all code but programs.
  */
 export function describeInterruptedCode(formatter = Error.prepareStackTrace): string {
+  return tryWithRegExps(() => describeUserFrames(formatter)) ?? describeCompiledCaller()
+}
+
+/** For a probe: runs code that uses regular expressions, unless the probe has interrupted one. */
+export function tryWithRegExps<Result>(work: () => Result): Result | undefined {
+  const [innermost = ''] = listCompiledFrames()
+  return mayBeMatching(innermost) ? undefined : preserveRegExpState(work)
+}
+
+/** Every formatter that applies source maps uses regular expressions. */
+function describeCompiledCaller(): string {
+  const caller = listCompiledFrames().find((frame) => !isBuiltInFrame(frame))
+  return ` It is matching a pattern at ${caller}, in the compiled code.`
+}
+
+/** Lists the interrupted frames without source maps, innermost first. */
+function listCompiledFrames(): string[] {
+  // If the interrupted code is a formatter, V8 calls no other, and gives this same format.
+  const separator = '\n    at '
+  const stack = formatStack((_: Error, sites: NodeJS.CallSite[]) => ['', ...sites].join(separator))
+  const [_heading, _probeExpression, ...frames] = stack.split(separator)
+  return frames
+}
+
+function describeUserFrames(formatter: unknown): string {
   // A formatter may sort its source maps with `Math.random`.
   const stack = withoutDeterminismGuard(() => formatStack(programStacks.formatter ?? formatter))
   const frames = findUserFrames(stack).filter(({ path }) => path !== '<anonymous>')
@@ -76,7 +100,9 @@ function formatStack(formatter: unknown): string {
   const { prepareStackTrace, stackTraceLimit } = Error
   try {
     Object.assign(Error, { prepareStackTrace: formatter, stackTraceLimit: stackFramesMax })
-    return String(new Error().stack)
+    const error = new Error()
+    Error.captureStackTrace(error, Reflect.get(globalThis, probeKey))
+    return String(error.stack)
   } catch {
     // The stall is still worth reporting without its line.
     return ''

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { preserveLastMatch } from '../../../src/runner/threads/last-match.ts'
+import { preserveRegExpState } from '../../../src/runner/threads/regexp-state.ts'
 
 const readLastMatch = () =>
   ['input', 'leftContext', 'lastMatch', 'rightContext', '$1', '$2', '$3'].map((name) =>
@@ -9,6 +9,6 @@ const readLastMatch = () =>
 test.for([/b/, /(\d+)-(x)?(\d+)/, /(?<=(a))b(?=\n(1))/, /$/])('%s is restored', (pattern) => {
   pattern.test('ab\n12-34 c')
   const before = readLastMatch()
-  preserveLastMatch(() => /(o)(t)(h)/.test('another'))
+  preserveRegExpState(() => /(o)(t)(h)/.test('another'))
   expect(readLastMatch()).toEqual(before)
 })

@@ -1,0 +1,65 @@
+import { execFile } from 'node:child_process'
+import { pathToFileURL } from 'node:url'
+import { promisify } from 'node:util'
+import { describe, expect, test } from 'vitest'
+import { callProbe } from '../../../src/runner/threads/stalled-code.ts'
+import { writeTempFile } from '../../programs/inline-programs.ts'
+
+const probeCount = 30
+
+/** Its interval keeps the thread alive while it waits for a response. */
+const prober = `setInterval(() => {}, 1000)
+async function probe() {
+  for (let count = 0; count < ${probeCount}; count++) {
+    const session = new (require('node:inspector').Session)()
+    session.connectToMainThread()
+    await (${callProbe})(session, 0)
+    await require('node:timers/promises').setTimeout(10)
+  }
+}
+probe()`
+
+/** Repeats a statement in a new process, and returns what the probes say. Rejects after a crash. */
+async function probeLoop(statement: string, setup: string, flags: string[] = []) {
+  const source = `function work() { ${statement} }
+import { Worker } from 'node:worker_threads'
+import { describeInterruptedCode, registerProbe } from '${pathToFileURL('src/runner/threads/stalled-code.ts')}'
+const descriptions = []
+registerProbe(() => { descriptions.push(describeInterruptedCode()) })
+${setup}
+new Worker(${JSON.stringify(prober)}, { eval: true, execArgv: [] }).unref()
+while (descriptions.length < ${probeCount}) work()
+console.log(JSON.stringify(descriptions))`
+  const hooks = `--import=${pathToFileURL('config/register-source-hooks.mjs')}`
+  const args = [...flags, hooks, writeTempFile(source, 'loop.mjs')]
+  const { stdout } = await promisify(execFile)(process.execPath, args, { timeout: 100_000 })
+  return JSON.parse(stdout)
+}
+
+describe('a probe that interrupts a regular expression', { tags: 'slow' }, () => {
+  test.each([
+    'pattern.test(text)',
+    'pattern.exec(text)',
+    'text.match(pattern)',
+    'text.match(pattern.source)',
+    'text.matchAll(pattern).next()',
+    "text.replace(pattern, '')",
+    "text.replaceAll(pattern, () => '')",
+    'text.search(pattern)',
+    'text.split(pattern)',
+    'Error.prepareStackTrace = () => pattern.exec(text); new Error().stack',
+  ])('names the caller of %s, whose backtracking stack has grown', async (statement) => {
+    const setup = "const pattern = /^(?:a|b|ab )*c/g, text = 'ab'.repeat(100_000)"
+    expect(await probeLoop(statement, setup, ['--max-opt=1'])).toContainEqual(
+      expect.stringMatching(/matching a pattern at .*loop\.mjs:1:/),
+    )
+  })
+
+  test('lets an optimized test go on, after a match far into a text', async () => {
+    const statement = `/y/.test(text); for (let i = 0; i < 1000; i++) /(?:a|b|ab )*c/.test('abababab')`
+    const setup = "const text = 'x'.repeat(3000) + 'y'; for (let i = 0; i < 200; i++) work()"
+    expect(await probeLoop(statement, setup)).toContainEqual(
+      expect.stringContaining('It is at loop.mjs:1'),
+    )
+  })
+})
