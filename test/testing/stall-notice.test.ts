@@ -62,7 +62,7 @@ await simulated({ seed: 7, corpus: false }, async (sim) => {
 })`,
   })
   expect(await readNotice(folder, 'backtracks.mjs')).toMatch(
-    /^lightcone: .* seed 7, .* matching a pattern at .*backtracks\.mjs:6:/,
+    /^lightcone: .* seed 7, .* It is at backtracks\.mjs:6 /,
   )
 })
 

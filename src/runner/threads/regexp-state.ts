@@ -5,11 +5,8 @@
 
 const groupNumbers = [1, 2, 3, 4, 5, 6, 7, 8, 9] as const
 
-/** How V8 names the built-in functions that can run a regular expression. */
-const matchingFunctions = [
-  'RegExp',
-  ...['match', 'replace', 'search', 'split'].flatMap((it) => [`String.${it}`, `[Symbol.${it}`]),
-]
+/** A frame of a built-in function that can match has one of these. A subclass replaces `RegExp`. */
+const matchingNames = ['RegExp', '.exec', '.test', '.match', '.replace', '.search', '.split']
 
 /** On a shorter subject, V8 interprets a new pattern, which does not use the stack. */
 const compiledSubjectLength = 1_000
@@ -21,11 +18,7 @@ let resetCount = 0
  * has no frame.
  */
 export function mayBeMatching(frame: string): boolean {
-  return isBuiltInFrame(frame) && matchingFunctions.some((name) => frame.startsWith(name))
-}
-
-export function isBuiltInFrame(frame: string): boolean {
-  return frame.endsWith(' (<anonymous>)')
+  return frame.endsWith(' (<anonymous>)') && matchingNames.some((name) => frame.includes(name))
 }
 
 /**
@@ -53,7 +46,7 @@ export function preserveRegExpState<Result>(work: () => Result): Result {
   }
 }
 
-/** V8 does that after the first use of a compiled pattern. This one fails, so the last match stays. */
+/** V8 resets the stack after a compiled pattern's first use. A failure keeps the last match. */
 function resetBacktrackingStack(): void {
   new RegExp(`^${resetCount++}`).test(' '.repeat(compiledSubjectLength))
 }

@@ -7,13 +7,24 @@
 // regular expressions only through `tryWithRegExps`, and only to report a stall.
 
 import type { Session } from 'node:inspector'
-import { findUserFrames, programStacks } from '../../simulator/kernel/stack-frames.ts'
+import {
+  findUserFrames,
+  formatLocation,
+  isUserPath,
+  programStacks,
+  type StackFrame,
+  toFramePath,
+} from '../../simulator/kernel/stack-frames.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
-import { isBuiltInFrame, mayBeMatching, preserveRegExpState } from './regexp-state.ts'
+import { mayBeMatching, preserveRegExpState } from './regexp-state.ts'
 
 const stackFramesMax = 100
 const callersMax = 3
 const probeKey = Symbol.for('lightcone.probe')
+/** Read before a run can replace it. */
+const { captureStackTrace } = Error
+
+type Position = Pick<StackFrame, 'path' | 'location'>
 
 /** Lets other threads call `probe` in this one, through `callProbe`. */
 export function registerProbe(probe: () => string | undefined): void {
@@ -61,19 +72,21 @@ export function callProbe(session: Session, thread: number): Promise<string | un
  * @param formatter Applies the source maps of all code but programs.
  */
 export function describeInterruptedCode(formatter = Error.prepareStackTrace): string {
-  return tryWithRegExps(() => describeUserFrames(formatter)) ?? describeCompiledCaller()
+  // A formatter uses regular expressions, and may sort its source maps with `Math.random`.
+  const mapped = tryWithRegExps(() =>
+    findUserFrames(
+      withoutDeterminismGuard(() => formatStack(programStacks.formatter ?? formatter)),
+    ),
+  )
+  if (mapped !== undefined) return describePositions(mapped)
+  const positions = listCompiledFrames().flatMap(parseUserPosition)
+  return describePositions(positions, ' (without source maps, so the lines may differ)')
 }
 
 /** For a probe: runs code that uses regular expressions, unless the probe has interrupted one. */
 export function tryWithRegExps<Result>(work: () => Result): Result | undefined {
   const [innermost = ''] = listCompiledFrames()
   return mayBeMatching(innermost) ? undefined : preserveRegExpState(work)
-}
-
-/** Every formatter that applies source maps uses regular expressions. */
-function describeCompiledCaller(): string {
-  const caller = listCompiledFrames().find((frame) => !isBuiltInFrame(frame))
-  return ` It is matching a pattern at ${caller}, in the compiled code.`
 }
 
 /** Lists the interrupted frames without source maps, innermost first. */
@@ -85,15 +98,24 @@ function listCompiledFrames(): string[] {
   return frames
 }
 
-function describeUserFrames(formatter: unknown): string {
-  // A formatter may sort its source maps with `Math.random`.
-  const stack = withoutDeterminismGuard(() => formatStack(programStacks.formatter ?? formatter))
-  const frames = findUserFrames(stack).filter(({ path }) => path !== '<anonymous>')
+/** Parses `name (url:1:2)` or `url:1:2` without a regular expression. */
+function parseUserPosition(frame: string): Position[] {
+  const place = frame.endsWith(')') ? frame.slice(frame.indexOf(' (') + 2, -1) : frame
+  const parts = place.split(':')
+  const path = toFramePath(parts.slice(0, -2).join(':'))
+  if (path === '' || !isUserPath(path)) return []
+  return [{ path, location: formatLocation(path, Number(parts.at(-2))) }]
+}
+
+function describePositions(positions: readonly Position[], remark = ''): string {
+  const frames = positions.filter(({ path }) => path !== '<anonymous>')
   const [innermost] = frames
   // The innermost function may be one that the loop calls.
   const callers = frames.slice(1).filter(({ path }) => !path.includes('/node_modules/'))
   const locations = callers.slice(0, callersMax).map(({ location }) => `, from ${location}`)
-  return innermost === undefined ? '' : ` It is at ${innermost.location}${locations.join('')}.`
+  return innermost === undefined
+    ? ''
+    : ` It is at ${innermost.location}${locations.join('')}${remark}.`
 }
 
 function formatStack(formatter: unknown): string {
@@ -101,7 +123,7 @@ function formatStack(formatter: unknown): string {
   try {
     Object.assign(Error, { prepareStackTrace: formatter, stackTraceLimit: stackFramesMax })
     const error = new Error()
-    Error.captureStackTrace(error, Reflect.get(globalThis, probeKey))
+    captureStackTrace(error, Reflect.get(globalThis, probeKey))
     return String(error.stack)
   } catch {
     // The stall is still worth reporting without its line.

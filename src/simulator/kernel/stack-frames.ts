@@ -40,7 +40,7 @@ export function parseFrames(stack: string | undefined): StackFrame[] {
       const [, url, line, column] = /^(.+):(\d+):(\d+)$/.exec(
         namedPlace ?? anonymousPlace ?? otherPlace!,
       )!
-      const path = toPath(url!)
+      const path = toFramePath(url!)
       return {
         text,
         functionName: v8Name ?? otherName ?? '',
@@ -54,17 +54,23 @@ export function parseFrames(stack: string | undefined): StackFrame[] {
   )
 }
 
-/** Formats a location as `lock.ts:12`, or in an installed package as `p-retry/lib/index.js:40`. */
+/**
+ * Formats a location as `lock.ts:12`, or in an installed package as `p-retry/lib/index.js:40`. Like
+ * `isUserPath`, it uses no regular expression, because the probe of a stall may not.
+ */
 export function formatLocation(path: string, line: number): string {
-  return `${path.replace(/^.*\/node_modules\/|^.*\//, '')}:${line}`
+  const prefixEnd = path.includes('/node_modules/') ? '/node_modules/' : '/'
+  return `${path.split(prefixEnd).at(-1)}:${line}`
 }
 
-/** Returns the JavaScript frames that are neither lightcone's nor Node's, innermost first. */
+/** Whether a frame's path is that of JavaScript which is neither lightcone's nor Node's. */
+export function isUserPath(path: string): boolean {
+  return !foreignPrefixes.some((prefix) => path.startsWith(prefix))
+}
+
+/** Returns the frames of the user's code and packages, innermost first. */
 export function findUserFrames(stack: string | undefined): StackFrame[] {
-  return parseFrames(stack).filter(
-    ({ path }) =>
-      !/^(?:node|wasm):/.test(path) && !libraryFolders.some((folder) => path.startsWith(folder)),
-  )
+  return parseFrames(stack).filter(({ path }) => isUserPath(path))
 }
 
 /** Returns the innermost location in a stack trace, such as `lock.ts:12`, or `null`. */
@@ -72,11 +78,14 @@ export function findSourceLocation(stack: string | undefined): string | null {
   return parseFrames(stack)[0]?.location ?? null
 }
 
-function toPath(url: string): string {
+/** Converts a frame's URL to its `path`, without a regular expression. */
+export function toFramePath(url: string): string {
   if (url.startsWith('eval at ')) return '<anonymous>'
   if (!url.startsWith('file://')) return url.replaceAll('\\', '/')
   // `file:///C:/a` is `C:/a`, and `file://host/a` is `//host/a`.
-  const path = url.replace(/^file:(?:\/\/\/(?=[a-z]:)|\/\/(?=\/))?/i, '')
+  const isLocal = url.startsWith('file:///')
+  const hasDrive = isLocal && url.startsWith(':', 'file:///C'.length)
+  const path = url.slice((hasDrive ? 'file:///' : isLocal ? 'file://' : 'file:').length)
   try {
     return decodeURIComponent(path)
   } catch {
@@ -92,3 +101,4 @@ const ownFolder = ownPath.replace(/(?:simulator\/kernel|[^/]*)\/[^/]*$/, '')
 const libraryFolders = ['/src/', '/dist/']
   .map((name) => ownFolder.replace(/\/(?:src|dist)\/$/, name))
   .filter((folder) => folder !== '')
+const foreignPrefixes = ['node:', 'wasm:', ...libraryFolders]

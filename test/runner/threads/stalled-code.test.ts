@@ -47,11 +47,16 @@ describe('a probe that interrupts a regular expression', { tags: 'slow' }, () =>
     "text.replaceAll(pattern, () => '')",
     'text.search(pattern)',
     'text.split(pattern)',
+    'derived.exec(text)',
+    "text.replace(derived, '')",
+    "process.getBuiltinModule('node:assert').doesNotMatch(text, pattern)",
+    'Error.captureStackTrace = () => process.exit(1); pattern.exec(text)',
     'Error.prepareStackTrace = () => pattern.exec(text); new Error().stack',
   ])('names the caller of %s, whose backtracking stack has grown', async (statement) => {
-    const setup = "const pattern = /^(?:a|b|ab )*c/g, text = 'ab'.repeat(100_000)"
+    const setup = `const pattern = /^(?:a|b|ab )*c/g, text = 'ab'.repeat(100_000)
+const derived = new (class Derived extends RegExp {})(pattern)`
     expect(await probeLoop(statement, setup, ['--max-opt=1'])).toContainEqual(
-      expect.stringMatching(/matching a pattern at .*loop\.mjs:1:/),
+      expect.stringMatching(/^ It is at loop\.mjs:1, from loop.* \(without source maps/),
     )
   })
 
@@ -59,7 +64,7 @@ describe('a probe that interrupts a regular expression', { tags: 'slow' }, () =>
     const statement = `/y/.test(text); for (let i = 0; i < 1000; i++) /(?:a|b|ab )*c/.test('abababab')`
     const setup = "const text = 'x'.repeat(3000) + 'y'; for (let i = 0; i < 200; i++) work()"
     expect(await probeLoop(statement, setup)).toContainEqual(
-      expect.stringContaining('It is at loop.mjs:1'),
+      expect.stringMatching(/^ It is at loop\.mjs:1, from loop\.mjs:\d+\.$/),
     )
   })
 })

@@ -13,6 +13,7 @@ it.each([
   ['    at async run (file:///my%20app/a.ts:1:2)', 'run', '/my app/a.ts'],
   ['    at new Lock (C:\\app\\a.ts:1:2)', 'new Lock', 'C:/app/a.ts'],
   ['    at file:///C:/app/a.ts:1:2', '', 'C:/app/a.ts'],
+  ['    at file://host/app/a.ts:1:2', '', '//host/app/a.ts'],
   ['    at eval (eval at run (/app/a.ts:8:9), <anonymous>:1:2)', 'eval', '<anonymous>'],
   ['run@https://example.org/a.js:1:2', 'run', 'https://example.org/a.js'],
 ])('parses %s', (text, functionName, path) => {
