@@ -53,16 +53,17 @@ test('a stall in a regular expression is reported without running one', {
   tags: 'slow',
 }, async () => {
   const folder = writeProject({
-    'backtracks.mjs': `import { simulated } from '${entries}/inline.js'
+    'my test.mjs': `import { simulated } from '${entries}/inline.js'
 const { exec } = RegExp.prototype
-await simulated({ seed: 7, corpus: false }, async (sim) => {
+async function backtrack(sim) {
   await sim.sleep(1)
   RegExp.prototype.exec = () => process._rawDebug('The probe has run a regular expression.')
   exec.call(/^(a+)+b/, 'a'.repeat(100))
-})`,
+}
+await simulated({ seed: 7, corpus: false }, async (sim) => { await backtrack(sim) })`,
   })
-  expect(await readNotice(folder, 'backtracks.mjs')).toMatch(
-    /^lightcone: .* seed 7, .* It is at backtracks\.mjs:6 /,
+  expect(await readNotice(folder, 'my test.mjs')).toMatch(
+    /^lightcone: .* seed 7, .* It is at my test\.mjs:6, from my test\.mjs:8 /,
   )
 })
 

@@ -5,7 +5,7 @@
 
 const groupNumbers = [1, 2, 3, 4, 5, 6, 7, 8, 9] as const
 
-/** A frame of a built-in function that can match has one of these. A subclass replaces `RegExp`. */
+/** The frame of a built-in function that can match has one of these, also in a subclass. */
 const matchingNames = ['RegExp', '.exec', '.test', '.match', '.replace', '.search', '.split']
 
 /** On a shorter subject, V8 interprets a new pattern, which does not use the stack. */
@@ -46,7 +46,10 @@ export function preserveRegExpState<Result>(work: () => Result): Result {
   }
 }
 
-/** V8 resets the stack after a compiled pattern's first use. A failure keeps the last match. */
+/**
+ * V8 resets the stack after the first use of a compiled pattern. This pattern does not match, so the
+ * last match is unchanged.
+ */
 function resetBacktrackingStack(): void {
   new RegExp(`^${resetCount++}`).test(' '.repeat(compiledSubjectLength))
 }

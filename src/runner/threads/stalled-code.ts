@@ -100,8 +100,9 @@ function listCompiledFrames(): string[] {
 
 /** Parses `name (url:1:2)` or `url:1:2` without a regular expression. */
 function parseUserPosition(frame: string): Position[] {
-  const place = frame.endsWith(')') ? frame.slice(frame.indexOf(' (') + 2, -1) : frame
-  const parts = place.split(':')
+  const text = frame.startsWith('async ') ? frame.slice('async '.length) : frame
+  const position = text.endsWith(')') ? text.slice(text.indexOf(' (') + 2, -1) : text
+  const parts = position.split(':')
   const path = toFramePath(parts.slice(0, -2).join(':'))
   if (path === '' || !isUserPath(path)) return []
   return [{ path, location: formatLocation(path, Number(parts.at(-2))) }]

@@ -56,7 +56,7 @@ export function parseFrames(stack: string | undefined): StackFrame[] {
 
 /**
  * Formats a location as `lock.ts:12`, or in an installed package as `p-retry/lib/index.js:40`. Like
- * `isUserPath`, it uses no regular expression, because the probe of a stall may not.
+ * `isUserPath`, it uses no regular expression, because a stall's probe can call it during a match.
  */
 export function formatLocation(path: string, line: number): string {
   const prefixEnd = path.includes('/node_modules/') ? '/node_modules/' : '/'
