@@ -67,6 +67,19 @@ await simulated({ seed: 7, corpus: false }, async (sim) => { await backtrack(sim
   )
 })
 
+test("a stall in a program's regular expression names the file", { tags: 'slow' }, async () => {
+  const folder = writeProject({
+    'test.mjs': `import { simulated } from '${entries}/inline.js'
+import { program } from '${entries}/host.js'
+await simulated({ seed: 7, corpus: false }, async (sim) => {
+  sim.node('worker', program('./my worker.js'))
+  await sim.sleep(1e6)
+})`,
+    'my worker.js': "setTimeout(() => /^(a+)+b/.exec('a'.repeat(100)), 5)",
+  })
+  expect(await readNotice(folder, 'test.mjs')).toContain(' It is at my worker.js:1 (without source')
+})
+
 test('a slow event passes under the setup file, with one notice', { tags: 'slow' }, async () => {
   const hermetic = `${entries}/../inline/hermetic.js`
   const inline = `import { simulated } from '${entries}/inline.js'

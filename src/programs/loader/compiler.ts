@@ -22,6 +22,7 @@ import {
 import { createPositionMap, findPosition, type Position } from '../../compiler/source-map.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import { toProgramUrl } from '../../simulator/kernel/stack-frames.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { undoShift } from './column-shifts.ts'
 import { canCompileAsLiteral } from './json-literal.ts'
@@ -116,7 +117,7 @@ function link(path: string, translated: Translated, inputs: InputHashes): Compil
   const comments = map === null || isInstalled(path) ? [] : [map.toComment()]
   // Coverage tools would apply the offsets of the lowered code to the file, and report lines that
   // never ran as covered. They skip a script whose URL is not a file's; a debugger needs the path.
-  if (inspector.url() === undefined) comments.push(`//# sourceURL=lightcone:${encodeURI(path)}`)
+  if (inspector.url() === undefined) comments.push(`//# sourceURL=${toProgramUrl(path)}`)
   const run = runInThisContext([opening + code + closing, ...comments].join('\n'), {
     filename: path,
   })

@@ -2,16 +2,13 @@ import type { Debugger } from 'node:inspector'
 import { isAbsolute } from 'node:path'
 import { isInstalled } from '../../compiler/files.ts'
 import { toFilePath } from '../../corpus/caller.ts'
-import { formatLocation } from '../../simulator/kernel/stack-frames.ts'
+import { formatLocation, parseProgramUrl } from '../../simulator/kernel/stack-frames.ts'
 import { applySourceMap, type ParsedScript } from '../loader/script-positions.ts'
 import { libraryRoot } from '../package-paths.ts'
 import type { DebugSession } from './debug-session.ts'
 import { ScriptOutline } from './entry-points.ts'
 
 export type ScriptFilter = (path: string, scriptId: string) => boolean
-
-/** Without a debugger, the files of programs have this prefix. */
-const programScheme = 'lightcone:'
 
 /** Lists the loaded files that belong neither to a package nor to lightcone. */
 export function listUserScripts(session: DebugSession, isWatched: ScriptFilter): UserScript[] {
@@ -26,9 +23,7 @@ export function listUserScripts(session: DebugSession, isWatched: ScriptFilter):
 }
 
 function toScriptPath(url: string): string {
-  return url.startsWith(programScheme)
-    ? decodeURI(url.slice(programScheme.length))
-    : toFilePath(url)
+  return parseProgramUrl(url) ?? toFilePath(url)
 }
 
 /** A file of the user's, as V8 has compiled it. */

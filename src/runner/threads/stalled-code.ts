@@ -11,6 +11,7 @@ import {
   findUserFrames,
   formatLocation,
   isUserPath,
+  parseProgramUrl,
   programStacks,
   type StackFrame,
   toFramePath,
@@ -103,7 +104,8 @@ function parseUserPosition(frame: string): Position[] {
   const text = frame.startsWith('async ') ? frame.slice('async '.length) : frame
   const position = text.endsWith(')') ? text.slice(text.indexOf(' (') + 2, -1) : text
   const parts = position.split(':')
-  const path = toFramePath(parts.slice(0, -2).join(':'))
+  const url = parts.slice(0, -2).join(':')
+  const path = toFramePath(parseProgramUrl(url) ?? url)
   if (path === '' || !isUserPath(path)) return []
   return [{ path, location: formatLocation(path, Number(parts.at(-2))) }]
 }

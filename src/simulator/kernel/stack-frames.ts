@@ -29,6 +29,18 @@ export const programStacks: { formatter: ((error: Error, sites: never) => string
   formatter: null,
 }
 
+const programScheme = 'lightcone:'
+
+/** Returns the URL that a program's file has in V8, unless a debugger is attached. */
+export function toProgramUrl(path: string): string {
+  return programScheme + encodeURI(path)
+}
+
+/** The inverse of `toProgramUrl`. Returns `undefined` for any other URL. */
+export function parseProgramUrl(url: string): string | undefined {
+  return url.startsWith(programScheme) ? decodeURI(url.slice(programScheme.length)) : undefined
+}
+
 /** `at name (place)`, `at place` or `name@place`. A place is `path:1:2`, and may contain spaces. */
 const framePattern =
   /^(?:[ \t]*at (async )?(?:(.*?) \((.+:\d+:\d+)\)|(.+:\d+:\d+))|([^@\s]*)@(.+:\d+:\d+))$/gm
