@@ -1,4 +1,5 @@
-// The settings of a machine that simulated code can observe, and on which a failure may depend.
+// What a failure may depend on besides the user's code: the settings of a machine that simulated
+// code can observe, and the release of lightcone.
 
 import type { FailureSource } from '../explore/replay/create-failure-record.ts'
 import type { FailureRecord, HostSettings } from '../explore/replay/failure-record.ts'
@@ -32,7 +33,7 @@ export function listHostDifferences({ host }: FailureRecord): Setting[] {
 }
 
 /** Returns a sentence that names those settings and how to restore them; `null` if none differs. */
-export function describeHostDifferences(failure: FailureRecord): string | null {
+function describeSettingDifferences(failure: FailureRecord): string | null {
   const differences = listHostDifferences(failure)
   if (differences.length === 0) return null
   const saved = failure.host!
@@ -47,6 +48,17 @@ export function describeHostDifferences(failure: FailureRecord): string | null {
   return escapeForTerminal(
     `It was saved with ${clauses.join(' and ')}, so it may still fail with ${remedy}.`,
   )
+}
+
+function describeReleaseDifference({ engine }: FailureRecord): string | null {
+  if (engine === version) return null
+  return escapeForTerminal(`It was saved by lightcone ${engine} (here ${version}).`)
+}
+
+/** Says how the settings and the release differ from those of a failure; `null` if they do not. */
+export function describeHostDifferences(failure: FailureRecord): string | null {
+  const sentences = [describeSettingDifferences(failure), describeReleaseDifference(failure)]
+  return sentences.filter(Boolean).join(' ') || null
 }
 
 /** Extends the clause that says why a failure is stale, so that the host precedes any advice. */

@@ -69,7 +69,7 @@ function compareRuns({ trail, hash }: FailureRecord, run: Run): string {
   if (last > trail.events - failureEventsMax)
     return `Its run is the saved one up to event ${sharedEvents} of ${trail.events}, just before the failure.`
   const position = first === last ? `at event ${first}` : `within events ${first} to ${last}`
-  return `Its run is not the saved one: they diverge ${position} of ${trail.events}. The code has changed, or it depends on something outside the run, such as the machine or an id that a module draws.`
+  return `Its run is not the saved one: they diverge ${position} of ${trail.events}. The code or lightcone has changed, or the code depends on something outside the run, such as the machine or an id that a module draws.`
 }
 
 /** For the name of a guided, systematic or race run, which has a plan only if it fails. */

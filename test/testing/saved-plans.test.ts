@@ -3,6 +3,7 @@ import { always, defineNode, lateMessages, ms, scenario, seconds, simulate } fro
 import 'lightcone/vitest'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { readHostSettings } from '../../src/corpus/host.ts'
+import { version } from '../../src/corpus/version.ts'
 import { encodeToken, parseToken } from '../../src/explore/replay/token.ts'
 import { messageOf } from './vitest/message-of.ts'
 
@@ -76,6 +77,17 @@ describe('a token in toUphold', { tags: 'slow' }, () => {
     expect(() => expect(withOneUpdate).toUphold({ token: foreign })).toThrow(
       new RegExp(`is stale: .*still fail with ${remedy}\\. .*search for the failure again`),
     )
+  })
+
+  it.each([
+    ['is stale', (token) => expect(withOneUpdate).toUphold({ token })],
+    ['does not recur', (token) => expect(edited).not.toUphold({ token })],
+  ])('that %s names its release only if that is another one', (outcome, check) => {
+    const earlier = encodeToken({ ...parseToken(token), engine: '0.1.0' })
+    expect(() => check(earlier)).toThrow(
+      new RegExp(`${outcome}.*It was saved by lightcone 0\\.1\\.0 \\(here ${version}\\)`),
+    )
+    expect(messageOf(() => check(token))).not.toContain('saved by lightcone')
   })
 })
 

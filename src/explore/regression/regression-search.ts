@@ -40,7 +40,7 @@ export type RegressionResult =
   | { readonly status: 'stale'; readonly reason: string }
 
 export const recurrenceNote =
-  'The code has changed its run, and the failure recurs in a run close to the saved one.'
+  'The saved plan passes; the failure recurs in a run close to the saved one.'
 
 const silenceRemark =
   '; its steps fail only with further losses, which correct code need not tolerate'

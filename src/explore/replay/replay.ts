@@ -13,7 +13,8 @@ import type { FailureRecord } from './failure-record.ts'
 /**
  * The outcome of replaying a saved failure.
  * - `reproduced`: the run is identical.
- * - `drifted`: the property still fails, but the run differs because the code has changed.
+ * - `drifted`: the property still fails, but the run differs because the code or lightcone has
+ *   changed.
  * - `passes`: the property holds.
  * - `undecided`: no violation, but the run ended early, its checker gave up, or a handler threw.
  */

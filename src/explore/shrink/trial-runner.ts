@@ -151,7 +151,7 @@ export function attemptTrial<Result>(execute: () => Result): Result | null {
 /** The error for a failure that does not recur when its plan is run again. */
 export function createRecurrenceError(property: string): UsageError {
   return new UsageError(
-    `Expected a plan that violates '${property}', but the property holds in its run. Unless the code has changed since, a variable outlives a run, such as a module's counter or a saved ctx. Keep all data in the node's state, and use only the ctx that each handler is given.`,
+    `Expected a plan that violates '${property}', but the property holds in its run. Unless the code or lightcone has changed since, a variable outlives a run, such as a module's counter or a saved ctx. Keep all data in the node's state, and use only the ctx that each handler is given.`,
   )
 }
 

@@ -18,7 +18,7 @@ export const diagnosticCodes = {
   'suspicious-code':
     'A run observed something that is usually a mistake, such as a read of a field that does not exist.',
   'stale-failure':
-    'A saved failure passes, but the code no longer reaches the situation in which it failed.',
+    'A saved failure passes, but its run no longer reaches the situation in which it failed.',
   'skipped-fault':
     'A saved failure passes without one of its faults, which comes after the faults have ended or exceeds the limit of its generator.',
   'stale-replay':

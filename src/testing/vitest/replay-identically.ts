@@ -141,5 +141,5 @@ function describeDivergence(scenario: Scenario, options: SimulationOptions): str
     const difference = differenceOf(first, repeat)
     if (difference) return new CredentialFilter(scenario).hide(difference.sentence)
   }
-  return 'Two fresh runs are identical: the code has changed since, or the difference is not visible in any event.'
+  return 'Two fresh runs are identical: the code or lightcone has changed since, or the difference is not visible in any event.'
 }

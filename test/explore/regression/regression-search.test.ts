@@ -7,6 +7,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { saveFailure } from '../../../src/corpus/corpus.ts'
 import { formatFailureJson } from '../../../src/corpus/failure-json.ts'
 import { replaySaved } from '../../../src/corpus/replay-saved.ts'
+import { version } from '../../../src/corpus/version.ts'
 import { listSeeds, runCampaign } from '../../../src/explore/campaign.ts'
 import { addSchedule } from '../../../src/explore/regression/record-schedule.ts'
 import { RegressionSearch } from '../../../src/explore/regression/regression-search.ts'
@@ -19,7 +20,7 @@ import { catchFailure } from '../../inline/run-once.ts'
 import { calmPlan, createAccount, lostAckPlan } from './account.ts'
 
 const account = createAccount()
-const source = { engine: '0.3.0', scenario: 'account' }
+const source = { engine: version, scenario: 'account' }
 const unnamed = createFailureRecord(account, lostAckPlan, 'once', source)
 const failure = addSchedule(account, unnamed)
 const check = (scenario, record = failure) =>

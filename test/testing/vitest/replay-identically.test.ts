@@ -90,6 +90,6 @@ it('a saved failure replays identically until the code changes', { tags: 'slow' 
   expect({ scenario: lock, token: encodeToken({ ...record, hash }) }).toReplayIdentically()
   const drifted = encodeToken({ ...record, hash: '0123456789abcdef' })
   expect(messageOf(() => expect({ scenario: lock, token: drifted }).toReplayIdentically())).toMatch(
-    /hash 0123456789abcdef of the token \(lightcone 0\.0\.1\), got:[\s\S]*Two fresh runs are identical: the code has changed since/,
+    /hash 0123456789abcdef of the token \(lightcone 0\.0\.1\), got:[\s\S]*Two fresh runs are identical: the code or lightcone has changed since/,
   )
 })
