@@ -20,21 +20,17 @@ let cachedInstance: TypeScript | undefined
 
 /** Calls `use` with TypeScript, which is loaded on first use. */
 export function withTypeScript<Result>(use: (ts: TypeScript) => Result): Result {
-  const { ts, script } = cachedInstance ? { ts: cachedInstance, script: null } : load()
+  const ts = cachedInstance ?? load()
   // TypeScript has global state. If this call is terminated, the next one loads a new instance.
   cachedInstance = undefined
   try {
-    const result = use(ts)
-    // Create V8's code cache after the first use, so that it includes lazily compiled functions.
-    if (script !== null && script.cachedDataRejected !== false)
-      writeCacheFile(codeCacheName, script.createCachedData())
-    return result
+    return use(ts)
   } finally {
     cachedInstance = ts
   }
 }
 
-function load() {
+function load(): TypeScript {
   const path = isSource
     ? libraryRequire.resolve('typescript-6')
     : fileURLToPath(new URL(`../${typeScriptFile}`, import.meta.url))
@@ -42,5 +38,8 @@ function load() {
   const script = new Script(code, { filename: path, cachedData: readCacheFile(codeCacheName) })
   const module = { exports: {} }
   script.runInThisContext()(module, libraryRequire, path, dirname(path))
-  return { ts: module.exports as TypeScript, script }
+  // A later cache would have more functions. But since Node.js 24, V8 compiles the hot ones when it
+  // reads the cache, and a report's breakpoints then make those that have not run yet crash.
+  if (script.cachedDataRejected !== false) writeCacheFile(codeCacheName, script.createCachedData())
+  return module.exports as TypeScript
 }

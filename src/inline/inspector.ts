@@ -2,12 +2,19 @@
 // But enabling it reads every loaded script, and a breakpoint on a native function walks the heap.
 // So it stays on from one inline test to the next, until other code has begun to pay for it.
 
-import type { Debugger, Session } from 'node:inspector'
+import type { Session } from 'node:inspector'
 import v8 from 'node:v8'
 import { assert } from '../simulator/kernel/errors.ts'
 import { jestFile } from './jest/jest-state.ts'
 import { cleanups, isTrackingOwners } from './run/ownership.ts'
 import { isVitestCoverageOn } from './vitest/vitest-state.ts'
+
+// V8's debugger has two bugs with the code of Sparkplug, its baseline compiler (Node.js 20 to 26):
+// - A breakpoint on a native function discards all such code. If a module has been evaluated twice,
+//   that can leave its unused functions uninitialized, and their first call crashes with SIGSEGV.
+// - Since Node.js 24, a function that has no live closure keeps such code, and misses its breakpoints.
+// Tests may run code long before the first breakpoint, so the compiler is turned off on import.
+v8.setFlagsFromString('--no-sparkplug')
 
 /** More than a test runner creates between two tests. They cost a few milliseconds. */
 const idlePromisesMax = 2_000
@@ -45,12 +52,6 @@ export function setBreakpoint(command: string, parameters: object): () => void {
     post('Debugger.removeBreakpoint', { breakpointId })
     watchForIdle()
   }
-}
-
-/** Keeps V8 from compiling the function at a location, until the debugger is turned off. */
-export function keepInterpreted(location: Debugger.Location): void {
-  enableDebugger()
-  post('Debugger.getPossibleBreakpoints', { start: location, restrictToFunction: true })
 }
 
 /** Under coverage it stays on, so that the end of another session discards no counters. */

@@ -184,9 +184,10 @@ describe('installed from its tarball with the latest dependencies', () => {
     expect(execFileSync(node, args, { encoding: 'utf8' })).toContain('passed')
   })
 
-  it.each(versions)('survives the probe of a stall on Node %s', (version) => {
+  it.each(versions)("survives a stall's probe and a report's breakpoints on Node %s", (version) => {
     const node = join(getBinFolder(version), 'node')
-    const args = ['node_modules/vitest/vitest.mjs', 'run', 'test/runner/threads/stalled-code']
+    const files = ['test/runner/threads/stalled-code', 'test/runner/debugger/baseline-code']
+    const args = ['node_modules/vitest/vitest.mjs', 'run', ...files]
     expect(execFileSync(node, args, { encoding: 'utf8' })).toContain('passed')
   })
 

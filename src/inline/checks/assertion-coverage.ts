@@ -1,19 +1,13 @@
 // Finds the assertions of a test that none of its runs reaches, as when the body returns before a
 // node has made its check. Each gets a conditional breakpoint, which never pauses and removes itself.
 
-import { keepInterpreted, setBreakpoint } from '../inspector.ts'
+import { setBreakpoint } from '../inspector.ts'
 import { isTrackingOwners } from '../run/ownership.ts'
 import { countAssertions } from '../vitest/vitest-state.ts'
 import { type AssertionSite, listAssertionSites } from './assertion-sites.ts'
 
 /** The global through which the debugger's expressions reach this module. */
 export const bridgeName = '__lightconeReached'
-
-/**
- * Since Node 24, V8 discards a function's baseline code only through its live closures. If a nested
- * function has none when it gets a breakpoint, its later closures run past that breakpoint.
- */
-const keepsStaleBaselineCode = Number.parseInt(process.versions.node, 10) >= 24
 
 /** The checks that one run has made. */
 export interface ReachedChecks {
@@ -92,11 +86,6 @@ export class AssertionCoverage {
 }
 
 /** Sets the breakpoint of an assertion, and returns a function that removes it. */
-function watchSite({ location, isInNestedFunction }: AssertionSite, key: string): () => void {
-  const remove = setBreakpoint('setBreakpoint', { location, condition: `${bridgeName}('${key}')` })
-  return () => {
-    remove()
-    // A later test may share the function.
-    if (keepsStaleBaselineCode && isInNestedFunction) keepInterpreted(location)
-  }
+function watchSite({ location }: AssertionSite, key: string): () => void {
+  return setBreakpoint('setBreakpoint', { location, condition: `${bridgeName}('${key}')` })
 }

@@ -13,7 +13,6 @@ export interface AssertionSite {
   readonly text: string
   /** Whether a correct test may well not reach it, as in a branch or a handler of errors. */
   readonly isOptional: boolean
-  readonly isInNestedFunction: boolean
 }
 
 type Node = ESTree.Node
@@ -56,7 +55,6 @@ export function listAssertionSites(body: object): AssertionSite[] {
         text: formatSource(source.slice(node.start, node.end)),
         isOptional:
           (task !== body && isSupport) || path.some((it, index) => isBranch(it, path[index + 1])),
-        isInNestedFunction: path.some((it) => it !== root && it.type.includes('Function')),
       })
     }
   }
