@@ -14,8 +14,6 @@ export type TypeScript = typeof ts
 /** Where the build puts the copy, relative to `dist`. */
 const typeScriptFile = 'typescript/typescript-6.0.3.cjs'
 
-const codeCacheName = `typescript-${process.versions.v8}-${process.arch}.bin`
-
 let cachedInstance: TypeScript | undefined
 
 /** Calls `use` with TypeScript, which is loaded on first use. */
@@ -35,11 +33,19 @@ function load(): TypeScript {
     ? libraryRequire.resolve('typescript-6')
     : fileURLToPath(new URL(`../${typeScriptFile}`, import.meta.url))
   const code = `(function (module, require, __filename, __dirname) {${readFileSync(path, 'utf8')}\n})`
+  const codeCacheName = getCodeCacheName()
   const script = new Script(code, { filename: path, cachedData: readCacheFile(codeCacheName) })
   const module = { exports: {} }
   script.runInThisContext()(module, libraryRequire, path, dirname(path))
-  // A later cache would have more functions. But since Node.js 24, V8 compiles the hot ones when it
-  // reads the cache, and a report's breakpoints then make those that have not run yet crash.
+  // A cache created after the first use would include more functions. But since Node.js 24, reading
+  // it gives the hot ones baseline code, and after a report's breakpoints their first call crashes.
   if (script.cachedDataRejected !== false) writeCacheFile(codeCacheName, script.createCachedData())
   return module.exports as TypeScript
+}
+
+/** V8 rejects a cache that was created under other flags, and inline tests set one. */
+function getCodeCacheName(): string {
+  // An `import` would evaluate all of the module's lazy exports.
+  const { cachedDataVersionTag } = libraryRequire('node:v8') as typeof import('node:v8')
+  return `typescript-${cachedDataVersionTag()}-${process.arch}.bin`
 }
