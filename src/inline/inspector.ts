@@ -11,7 +11,7 @@ import { isVitestCoverageOn } from './vitest/vitest-state.ts'
 
 // V8's debugger has two bugs with the code of Sparkplug, its baseline compiler (Node.js 20 to 26):
 // - A breakpoint on a native function discards all such code. If a module has been evaluated twice,
-//   that can leave its unused functions without a feedback cell, and their first call crashes.
+//   that can leave its unused functions without a feedback cell, and their first call is a SIGSEGV.
 // - Since Node.js 24, a function that has no live closure keeps such code, and misses its breakpoints.
 // Tests may run code long before the first breakpoint, so the compiler is turned off on import.
 v8.setFlagsFromString('--no-sparkplug')
