@@ -186,7 +186,7 @@ describe('installed from its tarball with the latest dependencies', () => {
 
   it.each(versions)("survives a stall's probe and a report's breakpoints on Node %s", (version) => {
     const node = join(getBinFolder(version), 'node')
-    const files = ['test/runner/threads/stalled-code', 'test/runner/debugger/baseline-code']
+    const files = ['test/runner/threads/stalled-code', 'test/runner/debugger/method-finder']
     const args = ['node_modules/vitest/vitest.mjs', 'run', ...files]
     expect(execFileSync(node, args, { encoding: 'utf8' })).toContain('passed')
   })

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import { resolve } from 'node:path'
 import { runInThisContext } from 'node:vm'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -76,5 +77,27 @@ describe('the method of an event', { tags: 'slow' }, () => {
     await run({ type: 'vote', on }, runAsObserver)
     const { offset } = finder.endEvent()!
     expect(source.slice(offset, offset + expected.length)).toBe(expected)
+  })
+})
+
+function runCase(name: string): string {
+  const args = [
+    '--import=./config/register-source-hooks.mjs',
+    '--expose-gc',
+    'test/runner/debugger/baseline-code.mjs',
+    name,
+  ]
+  return execFileSync(process.execPath, args, { encoding: 'utf8' })
+}
+
+// The crash depends on V8's version, so `test/installed/by-npm.test.ts` runs this on each Node.
+describe("after the search for a report's methods, Node survives", { tags: 'slow' }, () => {
+  it('the use of a compiler that was loaded from its code cache', () => {
+    runCase('write the code cache')
+    expect(runCase('read the code cache')).toBe('survived\n')
+  })
+
+  it('the use of a module that a file of inline tests has evaluated twice', () => {
+    expect(runCase('evaluate a module again')).toBe('survived\n')
   })
 })
