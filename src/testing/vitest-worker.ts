@@ -11,8 +11,20 @@ let latestState: WorkerGlobalState | undefined
 function createRunner(method: 'run' | 'collect'): Parameters<typeof vitest.init>[0]['runTests'] {
   return (state, traces) => {
     latestState = state
+    state.rpc = withoutModuleSnapshot(state.rpc)
     return vitest.runBaseTests(method, state, traces)
   }
+}
+
+/**
+ * In vitest 5.1, a new worker fetches a snapshot of the transformed modules, and never updates it.
+ * Without one, it requests each module's current code.
+ */
+function withoutModuleSnapshot(rpc: WorkerGlobalState['rpc']): WorkerGlobalState['rpc'] {
+  return new Proxy(rpc, {
+    get: (target, key) =>
+      key === 'fetchWarmModules' ? () => Promise.resolve(null) : Reflect.get(target, key),
+  })
 }
 
 vitest.init({

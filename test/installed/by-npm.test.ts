@@ -59,7 +59,7 @@ function expectMatchers(consumer: Consumer): void {
     numPassedTests: 3,
     numFailedTests: 0,
   })
-  expect(consumer.runWatchMode()).toEqual({ seen: 'aabbccc', areKept: true })
+  expect(consumer.runWatchMode()).toEqual({ seen: 'aaabbccc', areKept: true })
   const options = {
     module: 'nodenext',
     allowImportingTsExtensions: true,

@@ -301,7 +301,7 @@ describe('the package', () => {
   })
 
   it('has a vitest pool that reuses threads and sees every save', () => {
-    expect(consumer.runWatchMode()).toEqual({ seen: 'aabbccc', areKept: true })
+    expect(consumer.runWatchMode()).toEqual({ seen: 'aaabbccc', areKept: true })
   })
 
   it('has an entry point for each protocol, which loads no other, and for each system', () => {

@@ -26,9 +26,11 @@ await (vitest.standalone?.() ?? vitest.init())
 const files = await vitest.globTestSpecifications()
 const seen = []
 const threads = new Set()
-// One thread is idle during the second change and must still see it in the last run.
+// The second thread starts when vitest has transformed the files already. One thread is idle during
+// the last change and must still see it in the last run.
 for (const [saved, count] of [
-  ['a', 2],
+  ['a', 1],
+  [null, 2],
   ['b', 2],
   ['c', 1],
   [null, 2],
