@@ -12,8 +12,8 @@ const name = 'lightcone'
 /**
  * A vitest `pool` that reuses its worker threads in watch mode, so that lightcone stays
  * JIT-compiled between saves. The project's own files are re-evaluated each time; globals and
- * installed packages keep the state that tests left. Threads are not reused outside watch mode or
- * with coverage.
+ * installed packages keep the state that tests left. Threads are not reused outside watch mode,
+ * with coverage, or after Node itself has loaded a file of the project, as with `require`.
  */
 export const warmThreads: PoolRunnerInitializer = {
   name,
@@ -41,10 +41,10 @@ class WarmThread implements PoolWorker {
   private readonly listeners: Parameters<PoolWorker['on']>[] = []
   private thread: Worker | undefined
   /**
-   * Whether the thread stopped cleanly. One that was stopped by force may be in the middle of a
-   * test.
+   * Whether the thread stopped cleanly, with none of the project's code left in it. One that was
+   * stopped by force may be in the middle of a test.
    */
-  private hasStopped = false
+  private isClean = false
 
   constructor(options: PoolOptions) {
     const { watch, coverage } = options.project.vitest.config
@@ -52,7 +52,8 @@ class WarmThread implements PoolWorker {
     this.idle = getIdleThreads(options.project)
     // Early releases of vitest 4 pass only the name.
     const environment = options.environment.name ?? options.environment
-    this.isReusable = watch && !coverage.enabled && environment === 'node'
+    const isImportedByNode = options.project.config.experimental?.viteModuleRunner === false
+    this.isReusable = watch && !coverage.enabled && environment === 'node' && !isImportedByNode
   }
 
   start(): Promise<void> {
@@ -61,7 +62,7 @@ class WarmThread implements PoolWorker {
     this.idle.delete(this.thread)
     this.thread.ref()
     this.on('message', (response) => {
-      if (response?.type === 'stopped' && !response.error) this.hasStopped = true
+      if (response?.type === 'stopped') this.isClean = !response.error && !response.hasProjectCode
     })
     return Promise.resolve()
   }
@@ -70,7 +71,7 @@ class WarmThread implements PoolWorker {
     const { thread } = this
     if (thread === undefined) return
     for (const [event, listener] of this.listeners) thread.off(event, listener)
-    if (this.isReusable && this.hasStopped) {
+    if (this.isReusable && this.isClean) {
       thread.unref()
       this.idle.add(thread)
     } else await thread.terminate()

@@ -1,6 +1,9 @@
+import { isAbsolute, normalize } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { parentPort } from 'node:worker_threads'
 import type { WorkerGlobalState } from 'vitest'
 import * as vitest from 'vitest/worker'
+import { isInstalled, libraryRequire } from '../compiler/files.ts'
 
 // The worker entry point of `warmThreads`. Like vitest's own, but it keeps listening after a stop
 // request.
@@ -27,8 +30,26 @@ function withoutModuleSnapshot(rpc: WorkerGlobalState['rpc']): WorkerGlobalState
   })
 }
 
+/**
+ * Whether Node itself has loaded a file of the project. It would keep that code after a save, and
+ * an ES module cannot be removed from its cache.
+ */
+function hasProjectCode(): boolean {
+  const externalFiles = [...(latestState?.evaluatedModules.idToModuleMap.values() ?? [])]
+    .filter(({ meta }) => meta !== undefined && 'externalize' in meta)
+    .map(({ file }) => normalize(file))
+  // A linked lightcone is outside node_modules.
+  const ownFolder = fileURLToPath(new URL('..', import.meta.url))
+  return [...Object.keys(libraryRequire.cache), ...externalFiles].some(
+    (file) => isAbsolute(file) && !isInstalled(file) && !file.startsWith(ownFolder),
+  )
+}
+
 vitest.init({
-  post: (response) => port.postMessage(response),
+  post(response) {
+    const isLast = response?.type === 'stopped'
+    port.postMessage(isLast ? { ...response, hasProjectCode: hasProjectCode() } : response)
+  },
   on(listener) {
     listeners.push(listener)
     port.on('message', listener)

@@ -69,11 +69,11 @@ export class Consumer {
 
   /**
    * Saves a file as a, b and c under `vitest --watch`. Returns what the tests saw and whether
-   * threads were reused.
+   * threads were reused. `loadedBy` names one of the ways of loading it that `watched.mjs` lists.
    */
-  runWatchMode(): unknown {
+  runWatchMode(loadedBy = 'import'): unknown {
     this.copy('test/installed/watched.mjs', 'watched.mjs')
-    return JSON.parse(this.run('node', 'watched.mjs').trim().split('\n').at(-1)!)
+    return JSON.parse(this.run('node', 'watched.mjs', loadedBy).trim().split('\n').at(-1)!)
   }
 
   /** Type-checks a module with this repository's compiler and returns its output. */

@@ -304,6 +304,16 @@ describe('the package', () => {
     expect(consumer.runWatchMode()).toEqual({ seen: 'aaabbccc', areKept: true })
   })
 
+  it.each([
+    'require of CommonJS',
+    'require of JSON',
+    'require of an ES module',
+    'server.deps.external',
+    'viteModuleRunner: false',
+  ])('has a vitest pool that sees a save of a file which Node loads, by %s', (loadedBy) => {
+    expect(consumer.runWatchMode(loadedBy)).toEqual({ seen: 'aaabbccc', areKept: false })
+  })
+
   it('has an entry point for each protocol, which loads no other, and for each system', () => {
     // Code shared by MapReduce and Spark is exported by their entry points.
     const systems = readdirSync('src/catalogue/systems').filter((name) => name !== 'batch')

@@ -9,6 +9,8 @@ import { program } from 'lightcone/host'
 import { it } from 'vitest'
 it('runs', () => {
   const world = scenario({ title: 'App', nodes: { app: program('./app.js') }, until: seconds(1) })
+  if (globalThis.hasRun) console.log('in a reused thread')
+  globalThis.hasRun = true
   console.log('saw ' + simulate(world, { seed: 1 }).history[0].input)
 })`
 
@@ -50,5 +52,7 @@ it.each(["'forks'", 'warmThreads'])(
     await expectRun('second one')
     project.write('word.js', "export const word = 'two'")
     await expectRun('second two')
+    // Neither the program nor the linked lightcone is code that Node would keep after a save.
+    expect(output.includes('in a reused thread')).toBe(pool === 'warmThreads')
   },
 )
