@@ -9,6 +9,8 @@ import { isInstalled, libraryRequire } from '../compiler/files.ts'
 // request.
 const port = parentPort!
 const listeners: ((message: unknown) => void)[] = []
+/** A linked lightcone is outside node_modules. Computed now, because a test may replace `URL`. */
+const ownFolder = fileURLToPath(new URL('..', import.meta.url))
 let latestState: WorkerGlobalState | undefined
 
 function createRunner(method: 'run' | 'collect'): Parameters<typeof vitest.init>[0]['runTests'] {
@@ -38,11 +40,24 @@ function hasProjectCode(): boolean {
   const externalFiles = [...(latestState?.evaluatedModules.idToModuleMap.values() ?? [])]
     .filter(({ meta }) => meta !== undefined && 'externalize' in meta)
     .map(({ file }) => normalize(file))
-  // A linked lightcone is outside node_modules.
-  const ownFolder = fileURLToPath(new URL('..', import.meta.url))
   return [...Object.keys(libraryRequire.cache), ...externalFiles].some(
     (file) => isAbsolute(file) && !isInstalled(file) && !file.startsWith(ownFolder),
   )
+}
+
+interface ModuleMocker {
+  reset(): void
+  options: { resolveId(id: string, importer?: string): unknown }
+}
+
+/** Removes what the module mocker knows of the last run. */
+function resetMocker(): void {
+  const mocker: ModuleMocker | undefined = Reflect.get(globalThis, '__vitest_mocker__')
+  if (mocker?.options === undefined) return
+  // Under `isolate: false`, vitest 4 keeps the mocks.
+  mocker.reset()
+  // vitest 5.1 caches the file that each mock's path names, although files may move.
+  mocker.options.resolveId = (id, importer) => latestState!.rpc.resolve(id, importer, 'ssr')
 }
 
 vitest.init({
@@ -62,6 +77,7 @@ vitest.init({
     // Keep the first listener, which receives the next start request. Each start adds the others
     // again.
     for (const listener of listeners.splice(1)) port.off('message', listener)
+    resetMocker()
     // An idle thread gets no file change notifications, so invalidate all modules.
     const modules = latestState?.evaluatedModules
     for (const module of modules?.idToModuleMap.values() ?? []) modules!.invalidateModule(module)

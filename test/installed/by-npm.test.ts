@@ -7,7 +7,7 @@ import { minVersion } from 'semver'
 import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest'
 import { extractFiles, readManual } from '../docs/pages.ts'
 import { scenarioPaths } from '../scenarios/scenario-paths.ts'
-import { Consumer, readGuideLock } from './consumer.ts'
+import { Consumer, readGuideLock, watchModeCases } from './consumer.ts'
 
 // Tests that need a real npm install. They take minutes and need a registry, so they run with
 // `npm run test:installed`, not `npm test`.
@@ -59,7 +59,8 @@ function expectMatchers(consumer: Consumer): void {
     numPassedTests: 3,
     numFailedTests: 0,
   })
-  expect(consumer.runWatchMode()).toEqual({ seen: 'aaabbccc', areKept: true })
+  for (const { loadedBy, areKept } of watchModeCases)
+    expect(consumer.runWatchMode(loadedBy), loadedBy).toEqual({ seen: 'aaabbccc', areKept })
   const options = {
     module: 'nodenext',
     allowImportingTsExtensions: true,

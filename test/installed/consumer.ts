@@ -69,9 +69,9 @@ export class Consumer {
 
   /**
    * Saves a file as a, b and c under `vitest --watch`. Returns what the tests saw and whether
-   * threads were reused. `loadedBy` names one of the ways of loading it that `watched.mjs` lists.
+   * threads were reused.
    */
-  runWatchMode(loadedBy = 'import'): unknown {
+  runWatchMode(loadedBy: string): unknown {
     this.copy('test/installed/watched.mjs', 'watched.mjs')
     return JSON.parse(this.run('node', 'watched.mjs', loadedBy).trim().split('\n').at(-1)!)
   }
@@ -113,3 +113,16 @@ export function readGuideLock(): {
   )
   return { lock, tests, fixed }
 }
+
+/** The ways in which `watched.mjs` loads a saved file, and whether the pool keeps its threads. */
+export const watchModeCases = [
+  { loadedBy: 'import', areKept: true },
+  { loadedBy: 'vi.importActual of a file that moves', areKept: true },
+  { loadedBy: 'import of a file that is no longer mocked', areKept: true },
+  { loadedBy: 'require of CommonJS', areKept: false },
+  { loadedBy: 'require of JSON', areKept: false },
+  { loadedBy: 'require of an ES module', areKept: false },
+  { loadedBy: 'require in a test that replaces URL', areKept: false },
+  { loadedBy: 'server.deps.external', areKept: false },
+  { loadedBy: 'viteModuleRunner: false', areKept: false },
+]

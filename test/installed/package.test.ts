@@ -4,7 +4,7 @@ import { dirname, join, posix, resolve } from 'node:path'
 import { inc, minVersion, satisfies, subset } from 'semver'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { builtPackage } from '../cli/built-package.ts'
-import { Consumer, readGuideLock } from './consumer.ts'
+import { Consumer, readGuideLock, watchModeCases } from './consumer.ts'
 
 const manifest = JSON.parse(readFileSync('package.json', 'utf8'))
 const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8')) as {
@@ -300,19 +300,12 @@ describe('the package', () => {
     expect(consumer.run('node', '--input-type=module', '--eval', code)).toBe('true\n')
   })
 
-  it('has a vitest pool that reuses threads and sees every save', () => {
-    expect(consumer.runWatchMode()).toEqual({ seen: 'aaabbccc', areKept: true })
-  })
-
-  it.each([
-    'require of CommonJS',
-    'require of JSON',
-    'require of an ES module',
-    'server.deps.external',
-    'viteModuleRunner: false',
-  ])('has a vitest pool that sees a save of a file which Node loads, by %s', (loadedBy) => {
-    expect(consumer.runWatchMode(loadedBy)).toEqual({ seen: 'aaabbccc', areKept: false })
-  })
+  it.each(watchModeCases)(
+    'has a vitest pool that sees every save of a file loaded by $loadedBy',
+    ({ loadedBy, areKept }) => {
+      expect(consumer.runWatchMode(loadedBy)).toEqual({ seen: 'aaabbccc', areKept })
+    },
+  )
 
   it('has an entry point for each protocol, which loads no other, and for each system', () => {
     // Code shared by MapReduce and Spark is exported by their entry points.

@@ -1,6 +1,6 @@
 // Runs two test files under vitest's watch mode, changes a file they import, and prints what each
 // run saw and whether threads were reused. The argument says how the tests load that file.
-import { writeFileSync } from 'node:fs'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { warmThreads } from 'lightcone/vitest-pool'
 import { createVitest } from 'vitest/node'
@@ -8,22 +8,58 @@ import { createVitest } from 'vitest/node'
 const toModule = (seen) => `export const seen = ['${seen}']`
 const requireFrom = (file) => `import { createRequire } from 'node:module'
 export const { seen } = createRequire(import.meta.url)('./${file}')`
-const imported = { file: 'saved.mjs', toText: toModule, between: "export * from './saved.mjs'" }
-const { file, toText, between, config } = {
-  import: imported,
+const reexport = "export * from './saved.mjs'"
+const imported = (seen) => ({ 'saved.mjs': toModule(seen), 'between.mjs': reexport })
+
+// `save` returns the text of each file to write, or null for one to delete.
+const { save, config } = {
+  import: { save: imported },
+  'vi.importActual of a file that moves': {
+    save: (seen) => ({
+      'moved.js': seen === 'a' ? toModule(seen) : null,
+      'moved/index.js': seen === 'a' ? null : toModule(seen),
+      'between.mjs': `import { vi } from 'vitest'
+export const { seen } = await vi.importActual('./moved')`,
+    }),
+  },
+  'import of a file that is no longer mocked': {
+    save: (seen) => ({
+      'saved.mjs': `export const seen = { pop: () => '${seen}' }`,
+      'between.mjs': `import { vi } from 'vitest'
+${seen === 'a' ? "vi.doMock('./saved.mjs', () => ({ seen: { pop: () => 'a' } }))" : ''}
+export const { seen } = await import('./saved.mjs')`,
+    }),
+    config: { isolate: false },
+  },
   'require of CommonJS': {
-    file: 'saved.cjs',
-    toText: (seen) => `exports.seen = ['${seen}']`,
-    between: requireFrom('saved.cjs'),
+    save: (seen) => ({
+      'saved.cjs': `exports.seen = ['${seen}']`,
+      'between.mjs': requireFrom('saved.cjs'),
+    }),
   },
   'require of JSON': {
-    file: 'saved.json',
-    toText: (seen) => JSON.stringify({ seen: [seen] }),
-    between: requireFrom('saved.json'),
+    save: (seen) => ({
+      'saved.json': JSON.stringify({ seen: [seen] }),
+      'between.mjs': requireFrom('saved.json'),
+    }),
   },
-  'require of an ES module': { ...imported, between: requireFrom('saved.mjs') },
-  'server.deps.external': { ...imported, config: { server: { deps: { external: [/between/] } } } },
-  'viteModuleRunner: false': { ...imported, config: { experimental: { viteModuleRunner: false } } },
+  'require of an ES module': {
+    save: (seen) => ({ ...imported(seen), 'between.mjs': requireFrom('saved.mjs') }),
+  },
+  'require in a test that replaces URL': {
+    save: (seen) => ({
+      ...imported(seen),
+      'between.mjs': `${requireFrom('saved.mjs')}\nglobalThis.URL = {}`,
+    }),
+  },
+  'server.deps.external': {
+    save: imported,
+    config: { server: { deps: { external: [/between/] } } },
+  },
+  'viteModuleRunner: false': {
+    save: imported,
+    config: { experimental: { viteModuleRunner: false } },
+  },
 }[process.argv[2]]
 
 const test = `import 'lightcone/vitest'
@@ -36,7 +72,7 @@ it('sees', ({ task }) => {
 })`
 const include = ['one.watched.mjs', 'two.watched.mjs']
 for (const testFile of include) writeFileSync(testFile, test)
-writeFileSync('between.mjs', between)
+mkdirSync('moved', { recursive: true })
 
 const options = { watch: true, include, maxWorkers: 2, reporters: [{}] }
 const vitest = await createVitest('test', options, {
@@ -56,9 +92,13 @@ for (const [saved, count] of [
   ['c', 1],
   [null, 2],
 ]) {
-  if (saved !== null) {
-    writeFileSync(file, toText(saved))
+  for (const [file, text] of Object.entries(saved === null ? {} : save(saved))) {
+    if (text === null) rmSync(file, { force: true })
+    else writeFileSync(file, text)
     vitest.invalidateFile(resolve(file))
+    // As vite's watcher does. It clears the resolver's cache.
+    const event = text === null ? 'delete' : 'create'
+    await vitest.vite.environments.ssr.pluginContainer.watchChange(resolve(file), { event })
   }
   const chosen = files.slice(0, count)
   await vitest.runTestSpecifications(chosen)
