@@ -45,18 +45,22 @@ function hasProjectCode(): boolean {
   )
 }
 
+/** The private members of vitest's module mocker that this file uses. A release may lack them. */
 interface ModuleMocker {
-  reset(): void
-  options: { resolveId(id: string, importer?: string): unknown }
+  constructor: { pendingIds?: unknown[] }
+  options?: { resolveId(id: string, importer?: string): unknown }
+  reset?(): void
 }
 
-/** Removes what the module mocker knows of the last run. */
+/** Keeps the mocks of the last run, and their resolved paths, from applying to the next. */
 function resetMocker(): void {
   const mocker: ModuleMocker | undefined = Reflect.get(globalThis, '__vitest_mocker__')
   if (mocker?.options === undefined) return
-  // Under `isolate: false`, vitest 4 keeps the mocks.
-  mocker.reset()
-  // vitest 5.1 caches the file that each mock's path names, although files may move.
+  // vitest 4 keeps the mocks under `isolate: false`, and always those that no import has followed.
+  mocker.reset?.()
+  mocker.constructor.pendingIds?.splice(0)
+  // A file may move, so bypass vitest 5.1's cache of paths. Only threads of the `node` environment
+  // are reused, and vite calls it `ssr`.
   mocker.options.resolveId = (id, importer) => latestState!.rpc.resolve(id, importer, 'ssr')
 }
 

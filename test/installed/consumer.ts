@@ -119,6 +119,7 @@ export const watchModeCases = [
   { loadedBy: 'import', areKept: true },
   { loadedBy: 'vi.importActual of a file that moves', areKept: true },
   { loadedBy: 'import of a file that is no longer mocked', areKept: true },
+  { loadedBy: 'import of a file whose mock was never imported', areKept: true },
   { loadedBy: 'require of CommonJS', areKept: false },
   { loadedBy: 'require of JSON', areKept: false },
   { loadedBy: 'require of an ES module', areKept: false },

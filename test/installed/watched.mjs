@@ -31,6 +31,14 @@ export const { seen } = await import('./saved.mjs')`,
     }),
     config: { isolate: false },
   },
+  'import of a file whose mock was never imported': {
+    save: (seen) => ({
+      ...imported(seen),
+      'between.mjs': `import { vi } from 'vitest'
+${reexport}
+vi.doMock('./saved.mjs', () => ({ seen: ['mock'] }))`,
+    }),
+  },
   'require of CommonJS': {
     save: (seen) => ({
       'saved.cjs': `exports.seen = ['${seen}']`,
