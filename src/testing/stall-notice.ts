@@ -101,5 +101,5 @@ function describeRun(): string {
   if (activeSimulation === null) return 'the set-up of a run'
   const { scenario, plan, now } = activeSimulation
   const name = tryWithRegExps(() => formatRunName(plan.seed)) ?? `seed ${plan.seed}`
-  return `in '${scenario.title}', the run of ${name}, at ${formatTime(now)},`
+  return `in '${scenario.title}', ${name}, at ${formatTime(now)},`
 }

@@ -40,7 +40,7 @@ await simulated({ title: 'Spins', seed: 7, corpus: false }, async (sim) => {
     'thread.mjs': "import { Worker } from 'node:worker_threads'\nnew Worker('./async.mjs')",
   })
   const notice = (line: string) =>
-    expect.stringMatching(`'Spins', the run of seed 7, at .* no progress .* It is at ${line}\\b`)
+    expect.stringMatching(`'Spins', seed 7, at .* no progress .* It is at ${line}\\b`)
   const files = ['async.mjs', 'program.mjs', 'thread.mjs']
   expect(await Promise.all(files.map((file) => readNotice(folder, file)))).toEqual([
     notice('async.mjs:3'),
