@@ -4,6 +4,7 @@ import { createRejectionError, UsageError } from '../simulator/kernel/errors.ts'
 import { createRuntimeError } from '../simulator/kernel/runtimes.ts'
 import { declareProgram } from './declarations/program.ts'
 import { type ExitCode, exitCodes } from './exit-codes.ts'
+import { clearProgressLines } from './output/progress-line.ts'
 
 // Node.js 22.1+ can cache compiled modules between invocations, which saves a quarter of the load
 // time.
@@ -80,6 +81,7 @@ function reportError(error: unknown): ExitCode {
 
 function printError(text: string): void {
   const message = filter?.hide(text) ?? text
+  clearProgressLines()
   console.error(message)
   notifyReporters(message)
 }

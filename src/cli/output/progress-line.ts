@@ -5,6 +5,13 @@ const REDRAW_INTERVAL_MIN_MS = 100
 /** Shorter work writes nothing to a pipe. */
 const FIRST_LOG_LINE_MS = 5_000
 
+const activeLines = new Set<ProgressLine>()
+
+/** Clears the progress of a command that has failed. */
+export function clearProgressLines(): void {
+  for (const line of activeLines) line.clear()
+}
+
 /**
  * Shows on standard error how far a command is. A terminal gets one line that is rewritten in place,
  * and a pipe or file gets a line now and then.
@@ -24,6 +31,7 @@ export class ProgressLine {
 
   /** Like {@link show}, for work that usually ends before anyone could read the line. */
   showIfSlow(text: () => string): void {
+    activeLines.add(this)
     this.text = text
     this.refresher ??= setInterval(() => this.refresh(), REFRESH_INTERVAL_MS).unref()
   }
@@ -35,6 +43,7 @@ export class ProgressLine {
   }
 
   clear(): void {
+    activeLines.delete(this)
     clearInterval(this.refresher)
     this.refresher = undefined
     this.erase()

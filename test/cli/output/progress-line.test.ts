@@ -69,6 +69,38 @@ describe('in a terminal, a slow run', () => {
   })
 })
 
+it('in a terminal, an error replaces the progress line', { tags: ['slow', 'posix'] }, async () => {
+  command.write(
+    'hangs-late.ts',
+    `
+import { always, defineNode, each, scenario } from 'lightcone'
+const counter = defineNode('counter', {
+  initial: () => ({ count: 0 }),
+  boot: (_state, ctx) => ctx.after(1, 'tick'),
+  timeout: {
+    tick(state, ctx) {
+      state.count = ctx.random.int(0, 1) + 2 * state.count + 1
+      if (state.count > 100_000) for (;;);
+      ctx.after(1, 'tick')
+    },
+  },
+})
+export default scenario({
+  title: 'A counter hangs',
+  nodes: { a: counter() },
+  until: 20,
+  holds: [always('is not negative', counter, each(({ count }) => count >= 0))],
+  verify: { timeouts: 20 },
+})`,
+  )
+  const args = ['verify', 'hangs-late.ts', '--stall', '2s', '--jobs', '2']
+  const { code, screen } = await inTerminal(command, args)
+  const lines = getProgressLines(screen)
+  expect(lines[0]).toMatch(/^depth \d+/)
+  expect(lines.at(-1)).toMatch(/^Expected the run to finish/)
+  expect(code).toBe(64)
+})
+
 describe('in a pipe', () => {
   it('run, explain and the replay of a guided run show progress during one slow run', {
     tags: 'slow',
