@@ -56,7 +56,7 @@ interface ModuleMocker {
 function resetMocker(): void {
   const mocker: ModuleMocker | undefined = Reflect.get(globalThis, '__vitest_mocker__')
   if (mocker?.options === undefined) return
-  // vitest 4 keeps the mocks under `isolate: false`, and always those that no import has followed.
+  // vitest 4 keeps mocks under `isolate: false`. It always keeps one queued after the last import.
   mocker.reset?.()
   mocker.constructor.pendingIds?.splice(0)
   // A file may move, so bypass vitest 5.1's cache of paths. Only threads of the `node` environment
