@@ -9,7 +9,10 @@ import { isInstalled, libraryRequire } from '../compiler/files.ts'
 // request.
 const port = parentPort!
 const listeners: ((message: unknown) => void)[] = []
-/** A linked lightcone is outside node_modules. Computed now, because a test may replace `URL`. */
+/**
+ * A linked lightcone is outside node_modules. Computed now, because a test may replace `URL`.
+ * Importing `libraryRoot` instead would load the engine into every thread at start-up.
+ */
 const ownFolder = fileURLToPath(new URL('..', import.meta.url))
 let latestState: WorkerGlobalState | undefined
 
