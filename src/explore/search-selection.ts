@@ -59,10 +59,7 @@ export function selectSearches(scenario: Scenario, request: SearchRequest): Sear
     .map((kind) => ({ kind, reason: findOmissionReason(kind, scenario, request) }))
   return {
     searches: candidates.flatMap(({ kind, reason }) => (reason ? [] : [kind])),
-    // A warning about short-write runs would fail strict tests that are older than these runs.
-    omissions: candidates.flatMap(({ kind, reason }) =>
-      reason && kind !== 'short-write' ? [{ kind, reason }] : [],
-    ),
+    omissions: candidates.flatMap(({ kind, reason }) => (reason ? [{ kind, reason }] : [])),
   }
 }
 
@@ -96,9 +93,6 @@ function findOmissionReason(
   if (seedCount === 1 && withOneSeed === 'none') return oneSeed
   if (scenario.violates.length > 0 && !isOfOneProperty && searchPolicies[kind].isAimed)
     return expectedViolation
-  // Only a note, because a warning would fail strict tests that are older than these runs.
-  if (kind === 'long' && obstacle !== null)
-    return { code: 'not-searched', subject: 'long-runs', text: obstacle.text }
   const replaced = kind === 'rough' || kind === 'contested' ? listReplacedFields(scenario) : []
   // Contested runs fit any network: they set the latency of its links, and keep their order.
   if (replaced.every((field) => kind === 'contested' && field === 'network')) return obstacle

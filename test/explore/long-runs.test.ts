@@ -81,12 +81,11 @@ describe('the long runs of check', () => {
     expect(messageOf(() => check(varied, { ...options, plan }))).toContain('which followed them')
   })
 
-  test('are left out with only a note beside an assert function', () => {
-    const assert = () => true
-    checkLists(create(fits, { diagnostics: { 'not-checked': 'error' } }), { assert })
-    expect(() =>
-      checkLists(create(fits, { diagnostics: { 'not-searched': 'error' } }), { assert }),
-    ).toThrow('[not-searched:long-runs]')
+  test('are left out with a warning beside an assert function', () => {
+    const strict = create(fits, { diagnostics: 'error' })
+    expect(() => checkLists(strict, { assert: () => true })).toThrow(
+      /the long runs were left out.*\[not-checked:guided-search]/s,
+    )
   })
 })
 

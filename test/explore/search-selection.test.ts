@@ -98,6 +98,14 @@ describe('lightcone run', () => {
   })
 })
 
+it('check names the short-write runs that it leaves out', { tags: 'slow' }, () => {
+  const { scenario } = createProbe({ isReal: true, hasFullDisk: true })
+  const strict = { ...scenario, diagnostics: { ...scenario.diagnostics, 'not-checked': 'error' } }
+  expect(() => check(strict, { ...options, runs: seeds, seed: 1, assert: () => true })).toThrow(
+    /short-write.* runs were left out/,
+  )
+})
+
 it('toUphold runs a seed alone that a range names', () => {
   const { scenario, log } = createProbe()
   expect({ ...scenario, diagnostics: { 'not-searched': 'error' } }).toUphold({
