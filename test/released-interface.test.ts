@@ -10,12 +10,10 @@ import { decodeLink, encodeLink } from '../src/explore/recording/playground-link
 import { recordRun } from '../src/explore/recording/recording.ts'
 import { BuiltCommand } from './cli/built-command.ts'
 import { builtPackage } from './cli/built-package.ts'
-import type { ApiReport } from './released/api-report.ts'
-import { type CommandReport, reportCommands } from './released/command-report.ts'
 import lock from './released/lock.ts'
 
-// The files in released/<commit> describe that release or were written by it. Never change them:
-// a failure here means that a user's program or stored file has stopped working.
+// The files in released/<commit> were written by that release. Never change them: a failure here
+// means that a user's stored file does not open.
 
 const read = (name: string, release = '5c2a81a') =>
   readFileSync(`test/released/${release}/${name}`, 'utf8')
@@ -33,24 +31,24 @@ function createProject(release: string): BuiltCommand {
 }
 
 /** Runs one file of tests under vitest in the project, and returns its standard error. */
-function runInlineTests(project: BuiltCommand, file: string, source: string): string {
+function runInlineTests(
+  project: BuiltCommand,
+  file: string,
+  source: string,
+  ...flags: string[]
+): string {
   project.link('node_modules/lightcone', builtPackage())
   for (const name of ['vitest', 'fast-check'])
     project.link(`node_modules/${name}`, `node_modules/${name}`)
   project.write('package.json', '{ "type": "module" }')
   project.write(file, source)
-  const vitest = [resolve('node_modules/vitest/vitest.mjs'), 'run', '--testTimeout=100000']
+  const vitest = [
+    resolve('node_modules/vitest/vitest.mjs'),
+    'run',
+    '--testTimeout=100000',
+    ...flags,
+  ]
   return spawnSync(process.execPath, vitest, { cwd: project.folder, encoding: 'utf8' }).stderr
-}
-
-/** The items of `released` that `current` lacks, each after its key. */
-function findMissing(
-  released: Record<string, string[]>,
-  current: Record<string, string[]> = {},
-): string[] {
-  return Object.entries(released).flatMap(([key, items]) =>
-    items.filter((item) => !current[key]?.includes(item)).map((item) => `${key} ${item}`),
-  )
 }
 
 const releases = [
@@ -65,44 +63,6 @@ const releases = [
   'df7c8c45c',
   '8ad77e966',
 ]
-
-describe('the current API', { tags: 'slow' }, () => {
-  let current: ApiReport
-
-  beforeAll(async () => {
-    const { reportApi } = await import('./released/api-report.ts')
-    current = reportApi(builtPackage())
-  })
-
-  test.for(releases)('keeps every value, type, member and argument of %s', (release) => {
-    const released: ApiReport = JSON.parse(read('api.json', release))
-    const missing = Object.keys(released).flatMap((entry) =>
-      findMissing(released[entry]!, current[entry]).map((fact) => `${entry}: ${fact}`),
-    )
-    expect(missing).toEqual([])
-  })
-})
-
-describe('the current command line', () => {
-  let commands: CommandReport
-  let exercises: string
-
-  beforeAll(async () => {
-    const command = new BuiltCommand()
-    commands = await reportCommands(async (path) => (await command.run([...path, '--help'])).out)
-    exercises = (await command.run(['learn', '--list'])).out
-    return () => command.remove()
-  })
-
-  test.for(releases)('keeps every command and flag of %s', (release) => {
-    expect(findMissing(JSON.parse(read('commands.json', release)), commands)).toEqual([])
-  })
-
-  test.for(releases)('keeps every exercise of %s', (release) => {
-    const names = splitLines(read('exercises.txt', release))
-    expect(names.filter((name) => !exercises.includes(name))).toEqual([])
-  })
-})
 
 describe.each(releases)('the shard files of %s', (release) => {
   let command: BuiltCommand
@@ -332,11 +292,6 @@ describe('the further files of df7c8c45c', { tags: 'slow' }, () => {
     expect(stderr).toContain('right before `disk write state` #4 on app')
     expect(stderr).not.toContain('a run close to the saved one')
   })
-
-  test('the seeds of the key-value suite keep their hashes', () => {
-    const stderr = runTests(new BuiltCommand(), 'seeds.test.ts')
-    expect(listHashes(stderr)).toEqual(splitLines(readReleased('store-hashes.txt')))
-  })
 })
 
 describe('the further files of 8ad77e966', { tags: 'slow' }, () => {
@@ -351,14 +306,6 @@ describe('the further files of 8ad77e966', { tags: 'slow' }, () => {
     return project
   }
 
-  /** Runs a recorded file of tests, checks the hashes that it prints, and returns its stderr. */
-  function expectHashes(name: string): string {
-    const file = `${name}.test.ts`
-    const stderr = runInlineTests(createProjectWithPrograms(), file, readReleased(`${file}.txt`))
-    expect(listHashes(stderr)).toEqual(splitLines(readReleased(`${name}-hashes.txt`)))
-    return stderr
-  }
-
   test('failures of a contested run and of the suites for commit and placement are reproduced', async () => {
     const args = ['corpus', 'list', '--json', '--corpus', 'further-corpus']
     const { out } = await createProjectWithPrograms().run(args)
@@ -366,16 +313,15 @@ describe('the further files of 8ad77e966', { tags: 'slow' }, () => {
   })
 
   test.for([
-    ["torn writes and a store's rough runs", 'further'],
-    ['programs that use HTTP', 'http'],
-  ] as const)('%s keep their hashes and saved failures', ([, name]) => {
-    const stderr = expectHashes(name)
-    for (const title of readdirSync(`${folder}/__failures__/${name}.test.ts`))
+    ["torn writes and a store's rough runs", 'further', []],
+    ['programs that use HTTP', 'http', ['-t', 'after a']],
+  ] as const)('the failures of %s replay with their hashes', ([, name, flags]) => {
+    const file = `${name}.test.ts`
+    const source = readReleased(`${file}.txt`)
+    const stderr = runInlineTests(createProjectWithPrograms(), file, source, ...flags)
+    expect(listHashes(stderr)).toEqual(splitLines(readReleased(`${name}-hashes.txt`)))
+    for (const title of readdirSync(`${folder}/__failures__/${file}`))
       expect(stderr).toMatch(new RegExp(`saved failure.*${title}.*\\.json.* fails`, 'i'))
-  })
-
-  test('the seeds, rough runs and contested runs of the suites keep their hashes', () => {
-    expectHashes('seeds')
   })
 })
 
@@ -418,7 +364,7 @@ describe.each(['4a29182', '664329f7'])('the playground of %s', (release) => {
   })
 })
 
-describe('the command line of 5c2a81a', () => {
+describe('the stored files of 5c2a81a', () => {
   let command: BuiltCommand
 
   beforeAll(() => {

@@ -47,7 +47,7 @@ import {
   everyStoreOperationReturns,
 } from '../../src/entries/zookeeper.ts'
 import { getPartitioning } from '../../src/protocols/consistent-hashing/partitioning.ts'
-import { importScenario } from '../released/scenario-hashes.ts'
+import { importScenario } from '../scenarios/scenario-paths.ts'
 
 type Faults = (scenario: Scenario) => Scenario['faults']
 

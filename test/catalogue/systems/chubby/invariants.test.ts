@@ -16,7 +16,7 @@ import type {
 } from '../../../../src/catalogue/systems/chubby/state.ts'
 import { at, crash, ms, part, scenario, seconds, simulate } from '../../../../src/engine.ts'
 import { chubbyClient, chubbyCluster } from '../../../../src/entries/chubby.ts'
-import { importScenario } from '../../../released/scenario-hashes.ts'
+import { importScenario } from '../../../scenarios/scenario-paths.ts'
 import { listViolated } from '../corrupted-state.ts'
 import { runUsers } from '../scripted-user.ts'
 

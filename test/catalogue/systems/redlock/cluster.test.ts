@@ -14,7 +14,7 @@ import {
   simulate,
 } from '../../../../src/engine.ts'
 import { redlock, redlockBugs, redlockCluster } from '../../../../src/entries/redlock.ts'
-import { importScenario } from '../../../released/scenario-hashes.ts'
+import { importScenario } from '../../../scenarios/scenario-paths.ts'
 
 const { nodes, client, liveness } = redlockCluster({ servers: 3 })
 

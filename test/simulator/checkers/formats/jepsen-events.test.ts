@@ -9,8 +9,7 @@ import type { History, Operation } from '../../../../src/simulator/checkers/hist
 import { CONSISTENCY_MODELS } from '../../../../src/simulator/checkers/isolation/consistency-model.ts'
 import type { Property } from '../../../../src/simulator/checkers/property.ts'
 import { simulate } from '../../../../src/simulator/simulation/simulate.ts'
-import { importScenario } from '../../../released/scenario-hashes.ts'
-import { scenarioPaths } from '../../../scenarios/scenario-paths.ts'
+import { importScenario, scenarioPaths } from '../../../scenarios/scenario-paths.ts'
 
 type Input = Record<string, unknown> & { readonly f: string }
 

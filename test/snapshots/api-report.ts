@@ -22,7 +22,9 @@ export function reportApi(packageFolder: string): ApiReport {
     declarations.some(
       (declaration) =>
         declaration.getSourceFile().fileName.startsWith(join(packageFolder, 'dist')) &&
-        (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.NonPublicAccessibilityModifier) === 0,
+        (ts.getCombinedModifierFlags(declaration) &
+          ts.ModifierFlags.NonPublicAccessibilityModifier) ===
+          0,
     )
   const listMembers = (type: ts.Type): string[] =>
     (type.isUnion() ? type.types : [type])
@@ -41,7 +43,8 @@ export function reportApi(packageFolder: string): ApiReport {
       return [...(mayEndHere ? [`(${index})`] : []), ...keys.map((key) => `(${index + 1})${key}`)]
     })
   const describeExport = (exported: ts.Symbol): string[] => {
-    const symbol = exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported
+    const symbol =
+      exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported
     const facts: string[] = []
     if (symbol.flags & ts.SymbolFlags.Value) {
       const type = checker.getTypeOfSymbol(symbol)
@@ -56,8 +59,13 @@ export function reportApi(packageFolder: string): ApiReport {
 
   return Object.fromEntries(
     entries.map(([name, file]) => {
-      const exports = checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file)!)!)
-      return [name, Object.fromEntries(exports.map((symbol) => [symbol.name, describeExport(symbol)]))]
+      const exports = checker.getExportsOfModule(
+        checker.getSymbolAtLocation(program.getSourceFile(file)!)!,
+      )
+      return [
+        name,
+        Object.fromEntries(exports.map((symbol) => [symbol.name, describeExport(symbol)])),
+      ]
     }),
   )
 }
@@ -65,15 +73,17 @@ export function reportApi(packageFolder: string): ApiReport {
 /** The declaration file of each entry point. */
 function listEntryPoints(packageFolder: string): Record<string, string> {
   const manifest = JSON.parse(ts.sys.readFile(join(packageFolder, 'package.json'))!)
-  const targets = Object.entries<string | { import?: string; default: string }>(manifest.exports).flatMap(
-    ([name, entry]) => {
-      const target = typeof entry === 'string' ? entry : (entry.import ?? entry.default)
-      if (!name.includes('*')) return [[name, target]]
-      return readdirSync(join(packageFolder, target, '..'))
-        .filter((file) => file.endsWith('.d.ts'))
-        .map((file) => [name, target].map((pattern) => pattern.replace('*', file.slice(0, -'.d.ts'.length))))
-    },
-  )
+  const targets = Object.entries<string | { import?: string; default: string }>(
+    manifest.exports,
+  ).flatMap(([name, entry]) => {
+    const target = typeof entry === 'string' ? entry : (entry.import ?? entry.default)
+    if (!name.includes('*')) return [[name, target]]
+    return readdirSync(join(packageFolder, target, '..'))
+      .filter((file) => file.endsWith('.d.ts'))
+      .map((file) =>
+        [name, target].map((pattern) => pattern.replace('*', file.slice(0, -'.d.ts'.length))),
+      )
+  })
   return Object.fromEntries(
     targets
       .filter(([, target]) => target!.endsWith('.js'))
