@@ -1,8 +1,16 @@
 /** Types of the chunks that make up a course site. The page loads them on demand. */
 
-/** The table of contents. */
-export interface SiteContents {
+/** What a browser recognizes a site by, besides its address. */
+export interface SiteIdentity {
   readonly title: string
+  /** Random. It stays when the site is moved, or is rebuilt in place with the same title. */
+  readonly id: string
+  /** The other titles that the course had in this site's folder, oldest first. */
+  readonly formerTitles: readonly string[]
+}
+
+/** The table of contents. */
+export interface SiteContents extends SiteIdentity {
   /** Introduction in Markdown. */
   readonly about: string
   readonly links: SiteLinks
@@ -16,7 +24,14 @@ export interface SiteContents {
 interface SiteTopic {
   readonly title: string
   readonly chapter: SitePage | null
-  readonly exercises: readonly SitePage[]
+  readonly exercises: readonly ListedExercise[]
+}
+
+export interface ListedExercise extends SitePage {
+  /** The `digestStarter` of its starter code. */
+  readonly starterDigest: string
+  /** Changes with its grader, so that stored answers are checked again. */
+  readonly graderDigest: string
 }
 
 /** A chapter or an exercise. Its name is the fragment of its URL. */

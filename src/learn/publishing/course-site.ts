@@ -25,13 +25,16 @@ import {
   type SiteChapter,
   type SiteContents,
   type SiteExercise,
+  type SiteIdentity,
   type SiteViewer,
 } from '../exercises/site-parts.ts'
+import { digestStarter, digestText } from '../exercises/text-digest.ts'
 import { type CourseFolder, listChapters } from '../grading/course-folder.ts'
 import { ENTRY_FILE, type ExerciseFolder, markStarter } from '../grading/exercise-folder.ts'
 import { EXPLAIN_EVENT_BUDGET } from '../grading/grader.ts'
 import { findFirstRegion } from '../grading/regions.ts'
 import { bundleEngine, bundleFigures, bundleJudge } from '../grading/sandbox-bundles.ts'
+import { identifySite } from './site-identity.ts'
 import { createSiteLinks, getFiguresChunkName } from './site-links.ts'
 import { extractCompletions, loadTypeScriptAssets } from './site-types.ts'
 import {
@@ -63,9 +66,15 @@ export async function writeSite(
   const figureScripts = new Map<string, string>()
   for (const [file, names] of groupByFile(figures))
     figureScripts.set(file, (await bundleFigures(course.path, file, names, 'iife')).code)
+  const exercises = new Map<string, SiteExercise>()
+  for (const [index, exercise] of course.exercises.entries()) {
+    onExercise(index)
+    if (!exercise.isLab) exercises.set(exercise.name, await createSiteExercise(course, exercise))
+  }
   const folder = resolve(folderArgument)
   const assetFolder = join(folder, ASSET_FOLDER)
   try {
+    const identity = identifySite(course, join(assetFolder, 'contents.js'))
     clearOutputFolder(folder, folderArgument)
     // Write index.html first: it marks the folder as ours even if the export is interrupted.
     writeFileSync(join(folder, 'index.html'), renderIndexHtml(course))
@@ -89,7 +98,7 @@ export async function writeSite(
     const hasEditor = course.exercises.length > 0
     const types = hasEditor ? loadTypeScriptAssets(process.cwd()) : null
     const hasTypes = types !== null
-    write('contents', createContents(course, hasTypes))
+    write('contents', createContents(course, identity, exercises, hasTypes))
     if (types !== null) {
       write('typescript', types.compiler)
       write('types', types.files)
@@ -111,11 +120,7 @@ export async function writeSite(
       ...figureScripts.values(),
     ]
     writeFileSync(join(assetFolder, 'page-licences.md'), extractLicenceNotices(scripts))
-    for (const [index, exercise] of course.exercises.entries()) {
-      onExercise(index)
-      if (!exercise.isLab)
-        write(getExerciseChunkName(exercise.name), await createSiteExercise(course, exercise))
-    }
+    for (const [name, exercise] of exercises) write(getExerciseChunkName(name), exercise)
     return { hasTypes, warnings }
   } catch (error) {
     if (error instanceof UsageError || !('syscall' in (error as Error))) throw error
@@ -164,10 +169,15 @@ function clearOutputFolder(folder: string, folderArgument: string): void {
   mkdirSync(join(folder, ASSET_FOLDER), { recursive: true })
 }
 
-function createContents(course: CourseFolder, hasTypes: boolean): SiteContents {
-  const { title, about, topics } = course
+function createContents(
+  course: CourseFolder,
+  identity: SiteIdentity,
+  exercises: ReadonlyMap<string, SiteExercise>,
+  hasTypes: boolean,
+): SiteContents {
+  const { about, topics } = course
   return {
-    title,
+    ...identity,
     about,
     links: createSiteLinks(course, getIntroduction(course)),
     topics: topics
@@ -176,7 +186,12 @@ function createContents(course: CourseFolder, hasTypes: boolean): SiteContents {
         chapter: topic.chapter && { name: topic.chapter.name, title: topic.chapter.title },
         exercises: topic.exercises
           .filter(({ isLab }) => !isLab)
-          .map(({ name, text }) => ({ name, title: text.title })),
+          .map(({ name, text }) => ({
+            name,
+            title: text.title,
+            starterDigest: digestStarter(exercises.get(name)!.start),
+            graderDigest: digestText(version + exercises.get(name)!.judge),
+          })),
       }))
       .filter(({ chapter, exercises }) => chapter !== null || exercises.length > 0),
     engine: version,
