@@ -62,6 +62,7 @@ const releases = [
   '81dae955f',
   'df7c8c45c',
   '8ad77e966',
+  '059eb116a',
 ]
 
 describe.each(releases)('the shard files of %s', (release) => {
@@ -294,21 +295,22 @@ describe('the further files of df7c8c45c', { tags: 'slow' }, () => {
   })
 })
 
+/** Also gives the project the programs of the release, which are stored as text. */
+function createProjectWithPrograms(release: string): BuiltCommand {
+  const project = createProject(release)
+  onTestFinished(() => project.remove())
+  for (const name of readdirSync(project.folder).filter((each) => /\.m?js\.txt$/.test(each)))
+    project.write(name.slice(0, -'.txt'.length), read(name, release))
+  return project
+}
+
 describe('the further files of 8ad77e966', { tags: 'slow' }, () => {
   const folder = 'test/released/8ad77e966'
   const readReleased = (name: string) => read(name, '8ad77e966')
 
-  function createProjectWithPrograms(): BuiltCommand {
-    const project = createProject('8ad77e966')
-    onTestFinished(() => project.remove())
-    for (const name of readdirSync(folder).filter((each) => /\.m?js\.txt$/.test(each)))
-      project.write(name.slice(0, -'.txt'.length), readReleased(name))
-    return project
-  }
-
   test('failures of a contested run and of the suites for commit and placement are reproduced', async () => {
     const args = ['corpus', 'list', '--json', '--corpus', 'further-corpus']
-    const { out } = await createProjectWithPrograms().run(args)
+    const { out } = await createProjectWithPrograms('8ad77e966').run(args)
     expect(parseLines(out).map(({ outcome }) => outcome)).toEqual(Array(5).fill('reproduced'))
   })
 
@@ -318,9 +320,25 @@ describe('the further files of 8ad77e966', { tags: 'slow' }, () => {
   ] as const)('the failures of %s replay with their hashes', ([, name, flags]) => {
     const file = `${name}.test.ts`
     const source = readReleased(`${file}.txt`)
-    const stderr = runInlineTests(createProjectWithPrograms(), file, source, ...flags)
+    const stderr = runInlineTests(createProjectWithPrograms('8ad77e966'), file, source, ...flags)
     expect(listHashes(stderr)).toEqual(splitLines(readReleased(`${name}-hashes.txt`)))
     for (const title of readdirSync(`${folder}/__failures__/${file}`))
+      expect(stderr).toMatch(new RegExp(`saved failure.*${title}.*\\.json.* fails`, 'i'))
+  })
+})
+
+describe('the further files of 059eb116a', { tags: 'slow' }, () => {
+  test('failures of a contested commit and of a placement changed in place are reproduced', async () => {
+    const args = ['corpus', 'list', '--json', '--corpus', 'further-corpus']
+    const { out } = await createProjectWithPrograms('059eb116a').run(args)
+    expect(parseLines(out).map(({ outcome }) => outcome)).toEqual(['reproduced', 'reproduced'])
+  })
+
+  test('failures of changes of membership replay with their hashes', () => {
+    const source = read('stores.test.ts.txt', '059eb116a')
+    const stderr = runInlineTests(createProjectWithPrograms('059eb116a'), 'stores.test.ts', source)
+    expect(listHashes(stderr)).toEqual(splitLines(read('stores-hashes.txt', '059eb116a')))
+    for (const title of readdirSync('test/released/059eb116a/__failures__/stores.test.ts'))
       expect(stderr).toMatch(new RegExp(`saved failure.*${title}.*\\.json.* fails`, 'i'))
   })
 })
