@@ -5,13 +5,11 @@ import { randomUUID } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync } from 'node:fs'
 import { dirname, join, sep } from 'node:path'
 import { type FailureRecord, parseFailure } from '../explore/replay/failure-record.ts'
+import { digestMessage } from '../explore/replay/message-summary.ts'
 import { groupBy } from '../simulator/data/collections.ts'
 import { equal } from '../simulator/data/equal.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
-import { hashText } from '../simulator/kernel/text-hash.ts'
-import { removeUrlPasswords } from '../simulator/kernel/url-passwords.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
-import { findSuiteProperty } from '../simulator/trace/violation-text.ts'
 import { writeFileAtomically } from './atomic-write.ts'
 import { formatFailureJson } from './failure-json.ts'
 import { isFile, isFolder } from './project.ts'
@@ -72,7 +70,7 @@ export function readFailure(path: string): FailureRecord {
 
 /** Returns a failure's path in the corpus, derived from its scenario, property and trace hash. */
 export function corpusPath(folder: string, failure: FailureRecord): string {
-  return formatPath(folder, failure, findSuiteProperty(failure) ?? failure.property)
+  return formatPath(folder, failure, failure.suiteProperty ?? failure.property)
 }
 
 function formatPath(folder: string, { scenario, hash }: FailureRecord, property: string): string {
@@ -89,7 +87,7 @@ function formatPath(folder: string, { scenario, hash }: FailureRecord, property:
  */
 export function locateFailure(folder: string, failure: FailureRecord): string {
   const listCandidates = (path: string) => {
-    const stem = `${path.replace(/\.json$/, '')}-${(hashText(failure.message ?? '') >>> 0).toString(16)}`
+    const stem = `${path.replace(/\.json$/, '')}-${failure.messageDigest ?? digestMessage('')}`
     const paths = [path, `${stem}.json`]
     while (existsSync(paths.at(-1)!)) paths.push(`${stem}-${paths.length}.json`)
     return paths
@@ -119,14 +117,12 @@ function tryReadFailure(path: string): FailureRecord | null {
 /** The trace hash covers neither what a handler throws nor the names of routes and queries. */
 function isSameFailure(a: FailureRecord, b: FailureRecord): boolean {
   const agree = <Part>(one?: Part, other?: Part) => !one || !other || equal(one, other)
-  // Up to 0.7.0, messages were saved with their passwords.
-  const readMessage = ({ message }: FailureRecord) => message && removeUrlPasswords(message)
   return (
     a.scenario === b.scenario &&
     equal(a.sameTitle, b.sameTitle) &&
     a.property === b.property &&
     a.hash === b.hash &&
-    (a.property !== noCrash.name || agree(readMessage(a), readMessage(b))) &&
+    (a.property !== noCrash.name || agree(a.messageDigest, b.messageDigest)) &&
     agree(a.schedule?.milestones, b.schedule?.milestones)
   )
 }

@@ -3,7 +3,6 @@
 
 import { replayVariable } from '../corpus/inline-failure.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
-import { endlessLoopErrorName } from '../programs/loop/continuation-counter.ts'
 import { muteBreakpoints } from '../runner/debugger/muting.ts'
 import { readRequestedStep } from '../testing/step-debugging.ts'
 import type { SimulatedOptions } from './simulated-options.ts'
@@ -14,6 +13,6 @@ export function muteIfReplaying({ replay }: SimulatedOptions): () => void {
 }
 
 /** A muted run cannot end an endless loop of promises. */
-export function unmuteForEndlessLoop({ message }: FailureRecord): void {
-  if (message?.includes(endlessLoopErrorName)) muteBreakpoints(false)
+export function unmuteForEndlessLoop({ isEndlessLoop }: FailureRecord): void {
+  if (isEndlessLoop) muteBreakpoints(false)
 }

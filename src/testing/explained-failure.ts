@@ -63,7 +63,7 @@ export function announcePlan(
 ): FailurePublisher {
   const publisher = new FailurePublisher(scenario, createRunCache(scenario, property))
   const source = createFailureSource(file ?? placeholderFileName)
-  publisher.announce(publisher.createRecord(plan, property, source), found, corpus)
+  publisher.announce(publisher.recordFailure(plan, property, source), found, corpus)
   return publisher
 }
 

@@ -13,7 +13,11 @@ import { CredentialFilter } from '../credentials/credential-filter.ts'
 import type { Explanation } from '../explore/explain/explain.ts'
 import { type Recording, recordRun } from '../explore/recording/recording.ts'
 import { addSchedule } from '../explore/regression/record-schedule.ts'
-import { createFailureRecord, type FailureSource } from '../explore/replay/create-failure-record.ts'
+import {
+  type FailureSource,
+  type RecordedFailure,
+  recordFailure,
+} from '../explore/replay/create-failure-record.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import type { RunCache } from '../explore/shrink/run-cache.ts'
 import { restrictToProperty } from '../explore/shrink/trial-runner.ts'
@@ -53,8 +57,18 @@ interface Publication {
   readonly saved: SavedFile | undefined
   /** Says why the failure was not saved, if that was tried. */
   readonly problems: string[]
-  /** The line that links to the page. */
+  /** The line that links to the page, or says why there is none. */
   readonly link: string
+}
+
+const pageVariable = 'LIGHTCONE_WRITE_PAGES'
+
+const omittedPageNote = `No page is written under CI. For one, repeat the failure on your machine, or set ${pageVariable}=1.`
+
+/** A page has all that the nodes hold, such as `process.env`, and CI may upload or cache it. */
+function mayWritePage(): boolean {
+  const { CI = '', [pageVariable]: request } = process.env
+  return ['', '0', 'false'].includes(CI.toLowerCase()) || request === '1'
 }
 
 export class FailurePublisher {
@@ -70,9 +84,9 @@ export class FailurePublisher {
   }
 
   /** Repeats the failing run, from which the filter learns. */
-  createRecord(plan: Plan, property: string, source: FailureSource): FailureRecord {
+  recordFailure(plan: Plan, property: string, source: FailureSource): RecordedFailure {
     const { scenario, cache, filter } = this
-    return filter.collect(() => createFailureRecord(scenario, plan, property, source, cache))
+    return filter.collect(() => recordFailure(scenario, plan, property, source, cache))
   }
 
   /**
@@ -80,11 +94,16 @@ export class FailurePublisher {
    * @param corpus The folder in which to save it, if any.
    * @param finding A suite's contradicting requests or missing items.
    */
-  announce(record: FailureRecord, origin?: string, corpus?: string, finding?: string): void {
+  announce(
+    { record, message }: RecordedFailure,
+    origin?: string,
+    corpus?: string,
+    finding?: string,
+  ): void {
     if (corpus !== undefined) this.unshrunk = new UnshrunkFailure(corpus, this.addSchedule(record))
     const { scenario, filter, unshrunk } = this
-    const hidden = filter.hide({ record, finding })
-    announceFailure(scenario.title, hidden.record, {
+    const hidden = filter.hide({ violation: { property: record.property, message }, finding })
+    announceFailure(scenario.title, hidden.violation, {
       origin,
       path: unshrunk?.path,
       finding: hidden.finding,
@@ -146,6 +165,8 @@ export class FailurePublisher {
         explained: { scenario, explanation },
         filter: this.filter,
       })
+      // Rendering has taught the filter credentials that the text may quote, so it is not skipped.
+      if (!mayWritePage()) return omittedPageNote
       const folder = getReportFolder()
       const path = join(folder, `${basename(name)}-${digest(key)}.html`)
       mkdirSync(folder, { recursive: true })

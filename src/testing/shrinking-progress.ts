@@ -2,7 +2,6 @@ import type { CredentialFilter } from '../credentials/credential-filter.ts'
 import type { Campaign } from '../explore/campaign.ts'
 import type { DistinctFailure } from '../explore/distinct-failures.ts'
 import { truncateLine } from '../explore/explain/event-text.ts'
-import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { formatRunName } from '../explore/run-name.ts'
 import { formatFewFaults, type PlanSize } from '../explore/shrink/plan-size.ts'
 import {
@@ -14,6 +13,7 @@ import {
 import type { BudgetOptions } from '../runner/reports/budgeted-explanation.ts'
 import { escapeForTerminal } from '../simulator/data/format.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
+import type { Violation } from '../simulator/simulation/properties/violation.ts'
 import type { Plan } from '../simulator/simulation/scenario/plan.ts'
 import { formatMessageSuffix, getErrorText } from '../simulator/trace/violation-text.ts'
 
@@ -38,7 +38,7 @@ interface Announcement {
  */
 export function announceFailure(
   title: string,
-  { property, message = '' }: Pick<FailureRecord, 'property' | 'message'>,
+  { property, message }: Pick<Violation, 'property' | 'message'>,
   { origin = '', path, finding }: Announcement,
   output: { write(text: string): unknown } = immediateStderr,
 ): void {

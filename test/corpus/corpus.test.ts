@@ -22,6 +22,7 @@ import {
 } from '../../src/corpus/corpus.ts'
 import { emptySchedule } from '../../src/explore/regression/schedule.ts'
 import { type FailureRecord, failureFormat } from '../../src/explore/replay/failure-record.ts'
+import { summarizeMessage } from '../../src/explore/replay/message-summary.ts'
 import { UsageError } from '../../src/simulator/kernel/errors.ts'
 
 const failure: FailureRecord = {
@@ -52,7 +53,7 @@ describe('the corpus', () => {
   it('saves the same failure once, and leaves the file as it is', () => {
     const { path } = saveFailure(folder, failure)
     const text = readFileSync(path, 'utf8')
-    expect(saveFailure(folder, { ...failure, message: 'in other words' })).toEqual({
+    expect(saveFailure(folder, { ...failure, ...summarizeMessage('in other words') })).toEqual({
       path,
       isNew: false,
     })
@@ -142,7 +143,11 @@ describe('failures with the same trace hash', () => {
       milestones: [{ from: 'a', to: 'b', name, nth: 1, phase: 'reply', at: 0 }],
     },
   })
-  const withError = (message: string) => ({ ...failure, property: 'no-crash', message })
+  const withError = (message: string) => ({
+    ...failure,
+    property: 'no-crash',
+    ...summarizeMessage(message),
+  })
 
   it.each([
     ['routes', withRoute],

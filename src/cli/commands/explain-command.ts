@@ -12,6 +12,7 @@ import {
   createFailureRecord,
   createRecordFromExplanation,
 } from '../../explore/replay/create-failure-record.ts'
+import { digestMessage, getOwnMessage } from '../../explore/replay/message-summary.ts'
 import { replay } from '../../explore/replay/replay.ts'
 import { isToken } from '../../explore/replay/token.ts'
 import { encodeTokenWithOriginal, expandToken } from '../../explore/replay/token-original.ts'
@@ -180,9 +181,11 @@ export async function explainCommand(
     if (isNew) console.log(`\nSaved as ${path}, to be replayed first from now on.`)
     const originalPath = locateFailure(corpus, original)
     // After a change to the code, a saved plan may throw another error than the one it recorded.
-    const isSameError = () =>
-      property !== noCrash.name ||
-      replay(scenario, original).run.violations[0]?.message === original.message
+    const isSameError = () => {
+      if (property !== noCrash.name) return true
+      const [violation] = replay(scenario, original).run.violations
+      return violation && digestMessage(getOwnMessage(violation)) === original.messageDigest
+    }
     if (isReplacedBy(originalPath, path) && isSameError()) {
       removeFailure(originalPath)
       console.log(`Removed ${originalPath}, which it replaces.`)

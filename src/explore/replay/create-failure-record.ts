@@ -1,7 +1,5 @@
 import { equal } from '../../simulator/data/equal.ts'
 import { prepareReport } from '../../simulator/kernel/report-runs.ts'
-import { removeUrlPasswords } from '../../simulator/kernel/url-passwords.ts'
-import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
@@ -10,6 +8,7 @@ import { listDatabases } from '../guided/allowed-faults.ts'
 import type { RunCache } from '../shrink/run-cache.ts'
 import { createRecurrenceError, restrictToProperty } from '../shrink/trial-runner.ts'
 import { computeSavedPrefixHashes, type FailureRecord, failureFormat } from './failure-record.ts'
+import { getOwnMessage, summarizeMessage } from './message-summary.ts'
 import { noteRun } from './run-credentials.ts'
 
 /** Identifies where a failure was found. */
@@ -20,9 +19,10 @@ export interface FailureSource extends Pick<FailureRecord, 'host'> {
   readonly scenario: string
 }
 
-/** Saved failures are committed, and a program's output or a URL may hold secrets. */
-function getSavedMessage({ message, quotedOutput = '' }: Violation): string {
-  return removeUrlPasswords(message.replace(quotedOutput, ''))
+/** A failure's record, and the message that the record omits. */
+export interface RecordedFailure {
+  readonly record: FailureRecord
+  readonly message: string
 }
 
 /**
@@ -37,6 +37,17 @@ export function createFailureRecord(
   source: FailureSource,
   cache?: RunCache,
 ): FailureRecord {
+  return recordFailure(scenario, plan, property, source, cache).record
+}
+
+/** Like {@link createFailureRecord}, but also returns the violation's message. */
+export function recordFailure(
+  scenario: Scenario,
+  plan: Plan,
+  property: string,
+  source: FailureSource,
+  cache?: RunCache,
+): RecordedFailure {
   const repeat = () => simulate(restrictToProperty(scenario, property), { plan, record: true })
   const run = prepareReport(() => cache?.get(plan).run ?? repeat())
   noteRun(scenario, run)
@@ -45,16 +56,18 @@ export function createFailureRecord(
   if (violation === undefined) throw createRecurrenceError(property)
   const trail = computeSavedPrefixHashes(trace!.events)
   const versions = listDatabases(scenario)
-  return {
+  const message = getOwnMessage(violation)
+  const record = {
     format: failureFormat,
     ...source,
     property,
     plan,
     hash,
-    message: getSavedMessage(violation),
+    ...summarizeMessage(message),
     trail,
     ...(versions.length > 0 && { versions }),
-  }
+  } as const
+  return { record, message }
 }
 
 /** Creates a failure record from an explanation, with the shrunk plan and the original. */
@@ -68,7 +81,7 @@ export function createRecordFromExplanation(
     property: violation.property,
     plan,
     hash,
-    message: getSavedMessage(violation),
+    ...summarizeMessage(getOwnMessage(violation)),
     trail,
     ...(commands && { versions: commands.map(({ version }) => version) }),
   } as const

@@ -10,6 +10,7 @@ import { truncateLine } from '../explain/event-text.ts'
 import { checkSavedSteps, type SavedSteps } from '../regression/saved-steps.ts'
 import { checkSchedule, type Schedule } from '../regression/schedule.ts'
 import { formatEventName } from './event-name.ts'
+import { type MessageSummary, summarizeMessage } from './message-summary.ts'
 import { computeTrail, isTrail, type Trail } from './prefix-hashes.ts'
 
 /** Settings of a machine on which a run may depend. */
@@ -24,7 +25,7 @@ export interface HostSettings {
  * Everything needed to reproduce a failure, as plain JSON. Stored in replay tokens and corpus
  * files.
  */
-export interface FailureRecord {
+export interface FailureRecord extends MessageSummary {
   readonly format: typeof failureFormat
   /** The version of lightcone that found it. */
   readonly engine: string
@@ -57,8 +58,6 @@ export interface FailureRecord {
   readonly isShrunk?: true
   /** The trace hash of the plan's run, with only this property checked. */
   readonly hash: string
-  /** The violation message. */
-  readonly message?: string
   /** Prefix hashes of that run, used to locate a divergence. Absent in older records. */
   readonly trail?: Trail
   /** @internal What happened in that run, by name. Absent in tokens and in older records. */
@@ -134,7 +133,9 @@ export function parseFailure(text: string, where: string): FailureRecord {
     )
   for (const field of ['schedule', 'steps'] as const)
     if (record![field] !== undefined) validateOptionalField(field, record![field], where)
-  return record as FailureRecord
+  // Files up to 0.10.0 have the message itself.
+  const { message, ...failure } = record as FailureRecord & { message?: unknown }
+  return typeof message === 'string' ? { ...failure, ...summarizeMessage(message) } : failure
 }
 
 function validateOptionalField(field: 'schedule' | 'steps', value: unknown, where: string): void {

@@ -131,7 +131,7 @@ function announce(
   const cache = new RunCache(scenario, property)
   const publisher = new FailurePublisher(scenario, cache)
   inline.keepsOutput = true
-  const record = publisher.createRecord(run.plan, property, files.source)
+  const recorded = publisher.recordFailure(run.plan, property, files.source)
   const { state } = inline.latestRun
   publisher.filter.addPublicNames(scenario, files.name, files.testFile)
   learnFromLatestRun(inline, publisher.filter)
@@ -149,7 +149,7 @@ function announce(
   const corpus = (shouldSave && files.corpus) || undefined
   const finding = findings.get(Object(state.failure?.error))
   // A property of fast-check fails again for each input that it tries while it shrinks.
-  if (!outerProperty) publisher.announce(record, origin, corpus, finding?.text)
+  if (!outerProperty) publisher.announce(recorded, origin, corpus, finding?.text)
   return { ...found, overrun, publisher, requiredAwaits, needsCallStacks }
 }
 

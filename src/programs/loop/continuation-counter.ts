@@ -13,8 +13,7 @@ import {
 import type { NodeEnvironment } from '../../simulator/node/node-environment.ts'
 import { defaultContinuations } from '../../simulator/simulation/loop/real-code-loops.ts'
 import type { SimulatedEnvironment } from '../../simulator/simulation/loop/simulated-environment.ts'
-
-export const endlessLoopErrorName = 'EndlessLoopError'
+import { endlessLoopErrorName } from '../../simulator/trace/violation-text.ts'
 
 /** So many continuations before the limit are sampled, which covers most loops several times. */
 const sampledContinuations = 300

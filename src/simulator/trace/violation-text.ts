@@ -7,6 +7,8 @@ export const conformanceErrorName = 'ConformanceError'
 /** For each such error: its property, and the requests or items that contradict it. */
 export const findings = new WeakMap<object, { readonly property: string; readonly text: string }>()
 
+export const endlessLoopErrorName = 'EndlessLoopError'
+
 const suiteViolation = new RegExp(`^${conformanceErrorName}: '(.+)' is violated`)
 
 interface ViolationText {
@@ -16,7 +18,7 @@ interface ViolationText {
 
 /**
  * Whether the property described its violation. A predicate that returns `false` gets a default
- * message, which is part of stored failures but only repeats the property's name.
+ * message, which only repeats the property's name.
  */
 export function hasOwnMessage({ property, message }: ViolationText): boolean {
   return message !== '' && message !== `${property} does not hold`
@@ -49,11 +51,7 @@ export function getErrorText({ message }: { readonly message: string }): string 
 }
 
 /** Returns the property that a conformance suite's error names, as in `'validity' is violated`. */
-export function findSuiteProperty({
-  message = '',
-}: {
-  readonly message?: string
-}): string | undefined {
+export function findSuiteProperty(message: string): string | undefined {
   return suiteViolation.exec(getErrorText({ message }))?.[1]
 }
 

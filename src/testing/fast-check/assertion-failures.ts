@@ -7,6 +7,7 @@ import {
 import { formatScript } from '../../explore/explain/script.ts'
 import { formatSummaryBody } from '../../explore/explain/summary/summary-text.ts'
 import { type FailureRecord, failureFormat } from '../../explore/replay/failure-record.ts'
+import { summarizeMessage } from '../../explore/replay/message-summary.ts'
 import { fitsScenario } from '../../explore/replay/original-plan.ts'
 import { encodeToken } from '../../explore/replay/token.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
@@ -37,7 +38,8 @@ export function announceAssertionFailure(
   publisher.filter.learnFromRun(scenario, simulate(scenario, { plan, record: true }))
   publisher.filter.learn(cause)
   const corpus = typeof options.assert === 'function' ? folder : undefined
-  publisher.announce(createFailureRecord(context, plan, cause), found, corpus)
+  const record = createFailureRecord(context, plan, cause)
+  publisher.announce({ record, message: getErrorMessage(cause) }, found, corpus)
   return publisher
 }
 
@@ -104,13 +106,11 @@ function createAssertionError(
     found,
     ['The script:', ...formatScript(scenario, record.plan).map((line) => `  ${line}`)].join('\n'),
   ])
-  // The message may quote a credential, and is not needed to debug a step.
-  const { message: _, ...failure } = record
-  const target = saved?.path ?? createReplayArgument(encodeToken(failure))
+  const target = saved?.path ?? createReplayArgument(encodeToken(record))
   const text = [
     ...paragraphs,
     link,
-    formatStepNote(located, saved ? {} : { failure }),
+    formatStepNote(located, saved ? {} : { failure: record }),
     saved?.isNew && savedNote,
     ...problems,
     formatReplayCommand(
@@ -146,7 +146,7 @@ function createFailureRecord(
     plan,
     hash: computeHash(scenario, plan),
     failsAssertion: true,
-    message: getErrorMessage(cause),
+    ...summarizeMessage(getErrorMessage(cause)),
   }
 }
 

@@ -3,6 +3,7 @@ import { basename, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { readCorpus, saveFailure } from '../../../src/corpus/corpus.ts'
 import { failureFormat } from '../../../src/explore/replay/failure-record.ts'
+import { digestMessage } from '../../../src/explore/replay/message-summary.ts'
 import { BuiltCommand } from '../built-command.ts'
 
 let command: BuiltCommand
@@ -125,11 +126,11 @@ describe('the corpus', () => {
     write('TypeError')
     const same = await command.run(['explain', path, ...corpus])
     expect(same.out).toContain(`Removed ${path}, which it replaces.`)
-    const messages = readCorpus(join(command.folder, 'thrown')).saved.map(
-      ({ failure }) => failure.message,
+    const digests = readCorpus(join(command.folder, 'thrown')).saved.map(
+      ({ failure }) => failure.messageDigest,
     )
     for (const error of ['TypeError', 'RangeError'])
-      expect(messages).toContainEqual(expect.stringContaining(error))
+      expect(digests).toContain(digestMessage(`a handler of server (server) threw ${error}: oops`))
   })
 
   it('does not prune failures that only a test can replay', { tags: 'slow' }, async () => {

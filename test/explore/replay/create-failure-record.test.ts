@@ -16,7 +16,8 @@ describe('createFailureRecord', () => {
       names,
     )
     expect(record).toMatchObject({ format: failureFormat, ...names, property: 'one leader a term' })
-    expect(record.message).toMatch(/lead in term/)
+    expect(record.messageDigest).toMatch(/^[\da-f]+$/)
+    expect(JSON.stringify(record)).not.toContain('lead in term')
     expect(replay(forgetfulVoters, parseFailure(JSON.stringify(record), 'x.json')).outcome).toBe(
       'reproduced',
     )

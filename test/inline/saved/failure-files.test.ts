@@ -24,7 +24,7 @@ it.each([
   ['async code', (sim: Sim) => sim.node('client', sendSecrets)],
   ['a program', (sim: Sim) => sim.node('client', client)],
 ])(
-  'a saved failure and its token hold no traffic or output of %s',
+  'a saved failure and its token hold no traffic, output or error message of %s',
   { tags: 'slow' },
   async (_, addClient) => {
     const corpus = mkdtempSync(join(tmpdir(), 'lightcone-'))
@@ -44,11 +44,11 @@ it.each([
       await sim.call('api', { type: 'login', password: 'marked-field' })
       await sim.call('api', 'marked-message')
       await sim.until(() => commandCount === 2)
-      throw new Error('All was sent.')
+      throw new Error('All marked requests were sent.')
     }
-    await catchFailure(runOnce(body, { corpus, budget: ms(1) }))
+    const { message } = await catchFailure(runOnce(body, { corpus, budget: ms(1) }))
     const [{ path, failure }] = readCorpus(corpus).saved
-    expect(failure.message).toContain('All was sent.')
+    expect(message).toContain('All marked requests were sent.')
     expect(failure.trail.told.join()).toContain('api ← test login')
     expect(readFileSync(path, 'utf8')).not.toContain('marked')
     expect(JSON.stringify(parseToken(encodeToken(failure)))).not.toContain('marked')

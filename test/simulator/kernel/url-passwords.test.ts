@@ -16,7 +16,7 @@ it.each([
   ],
   ["expected 'postgres://app:hunt…' to be", "expected 'postgres://app:***…' to be"],
   ['http://web:80/@me or http://web:80…', 'http://web:80/@me or http://web:80…'],
-])('%s is saved as %s', (text, saved) => {
+])('%s is digested as %s', (text, saved) => {
   expect([text, saved].map(removeUrlPasswords)).toEqual([saved, saved])
 })
 
@@ -41,6 +41,8 @@ it('a saved failure has no password, replays, and matches an older file that has
   expect((await fail()).message).toContain(`${path} still fails.`)
 
   const failure = readFailure(path)
-  writeFileSync(path, text.replace('***', 'hunter'))
+  const message = `a handler of test (test) threw Error: cannot reach ${url}`
+  writeFileSync(path, text.replace(/"messageDigest": "\w+"/, `"message": "${message}"`))
+  expect(readFailure(path)).toEqual(failure)
   expect(saveFailure(corpus, failure)).toEqual({ path, isNew: false })
 })

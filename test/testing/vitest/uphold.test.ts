@@ -7,6 +7,7 @@ import '../../../src/testing/vitest.ts'
 import { readCorpus, saveFailure } from '../../../src/corpus/corpus.ts'
 import { crash, planOf, sometimes } from '../../../src/engine.ts'
 import { createFailureRecord } from '../../../src/explore/replay/create-failure-record.ts'
+import { digestMessage } from '../../../src/explore/replay/message-summary.ts'
 import { parseToken } from '../../../src/explore/replay/token.ts'
 import { always } from '../../../src/simulator/checkers/always.ts'
 import { mean } from '../../../src/simulator/checkers/distribution.ts'
@@ -47,12 +48,12 @@ describe('a scenario', () => {
     const corpus = mkdtempSync(join(tmpdir(), 'lightcone-'))
     const options = { seeds: 10, corpus, save: true, file: 'fragile.ts' }
     const text = messageOf(() => expect(world).toUphold('true', options))
-    const saved = readCorpus(corpus).saved.map(({ failure }) => failure.message)
+    const saved = readCorpus(corpus).saved.map(({ failure }) => failure.messageDigest)
     rmSync(corpus, { recursive: true })
     expect(text).toMatch(/A different failure occurs in \d of them, such as seed \d+: no-crash: /)
-    for (const error of ['TypeError', 'RangeError']) {
-      expect(text).toContain(error)
-      expect(saved).toContainEqual(expect.stringContaining(error))
+    for (const error of ['TypeError: one', 'RangeError: another']) {
+      expect(text).toContain(error.split(':')[0])
+      expect(saved).toContain(digestMessage(`a handler of n (fragile) threw ${error}`))
     }
   })
 
