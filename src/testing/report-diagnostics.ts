@@ -15,7 +15,7 @@ const printed = { testName: undefined as string | undefined, keys: new Set<strin
 /**
  * Prints the warnings among a test's diagnostics.
  * @param testName Given by a matcher that a test may call in a loop, to print each warning once.
- * @throws Error with the diagnostics that the scenario makes errors, in its `diagnostics` too.
+ * @throws Error with the diagnostics whose level is `error`, in its `diagnostics` too.
  */
 export function reportDiagnostics(
   scenario: Pick<Scenario, 'diagnostics'>,
@@ -33,7 +33,7 @@ export function reportDiagnostics(
   }
   const errors = reported.filter(isErrorLevel)
   if (errors.length === 0) return
-  const lines = ['The option diagnostics fails this test.', ...errors.map(formatWithoutCredentials)]
+  const lines = ['The test is undecided.', ...errors.map(formatWithoutCredentials)]
   throw Object.assign(new Error(lines.join('\n')), { diagnostics: errors })
 }
 

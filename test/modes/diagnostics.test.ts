@@ -9,9 +9,12 @@ import { afterAll, describe, expect, it } from 'vitest'
 import {
   type DiagnosticCode,
   diagnosticCodes,
-  noteCodes,
 } from '../../src/simulator/kernel/diagnostic-codes.ts'
-import { applyLevels, emitDiagnostic } from '../../src/simulator/kernel/diagnostics.ts'
+import {
+  applyLevels,
+  emitDiagnostic,
+  formatDiagnostic,
+} from '../../src/simulator/kernel/diagnostics.ts'
 import { BuiltCommand } from '../cli/built-command.ts'
 
 const { defineNode, noCrash, scenario, simulate, verify } = lightcone
@@ -61,6 +64,7 @@ const mistakes = [
   'unhandled-message:node/ping',
 ]
 const codes = Object.keys(diagnosticCodes) as DiagnosticCode[]
+const noteCodes = codes.filter((code) => diagnosticCodes[code].level === 'note')
 const everyError = {
   ...Object.fromEntries(codes.map((code) => [code, 'error'])),
   'identical-runs:seeds': 'off',
@@ -133,6 +137,31 @@ it("a subject's level overrides that of its code, and the default is a warning",
     { ...diagnostics[1], level: 'error' },
     { ...diagnostics[2], level: 'warn' },
   ])
+})
+
+describe('a narrower case of a code', () => {
+  const general = { code: 'suspicious-code', subject: "it's", message: 'a' }
+  const narrower = { ...general, case: 'broken-property', message: 'b' }
+
+  it('has its own default level, which the keys of its code override', () => {
+    const levels = [undefined, 'warn', { 'suspicious-code': 'warn' }, { 'not-checked': 'off' }]
+    expect(levels.map((it) => applyLevels([narrower], it)[0].level)).toEqual([
+      'error',
+      'warn',
+      'warn',
+      'error',
+    ])
+  })
+
+  it('is kept in either order if it is more severe, and says how to accept it', () => {
+    for (const both of [
+      [general, narrower],
+      [narrower, general],
+    ])
+      expect(applyLevels(both, undefined).map(formatDiagnostic)).toEqual([
+        `Error: b. To accept this, set diagnostics: { "suspicious-code:it's": 'off' }. [suspicious-code:it's]`,
+      ])
+  })
 })
 
 it.for(noteCodes)('only a level for its own code makes the note %s an error', (code) => {

@@ -33,7 +33,7 @@ export function formatDiagnostics(
 
 /** Whether a diagnostic keeps a scenario from passing. */
 export function hasErrorDiagnostic(outcome: ScenarioOutcome): boolean {
-  return outcome.scenario.diagnostics !== undefined && listDiagnostics(outcome).some(isErrorLevel)
+  return listDiagnostics(outcome).some(isErrorLevel)
 }
 
 /** Whether `--strict` rejects a pass: a property or a fault was not exercised. */

@@ -48,6 +48,7 @@ export function guardMemory<Memory>(name: string, memory: () => Memory): () => M
   const warn = (predicate: string) =>
     emitDiagnostic({
       code: 'suspicious-code',
+      case: 'broken-property',
       subject: `${name}/memory`,
       message: `'${name}' ${predicate}`,
     })

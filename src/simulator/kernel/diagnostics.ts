@@ -2,13 +2,22 @@
 // merge them by code and subject, and front ends apply the scenario's levels and print them. They
 // enter no hash.
 
-import { type DiagnosticCode, noteCodes } from './diagnostic-codes.ts'
+import {
+  type DefaultLevel,
+  type DiagnosticCase,
+  type DiagnosticCode,
+  diagnosticCases,
+  diagnosticCodes,
+} from './diagnostic-codes.ts'
 
 export interface Diagnostic {
   readonly code: DiagnosticCode
   /** What it is about, such as a property's name. Unlike the message, it is stable. */
   readonly subject: string
+  /** For an error, it says what was not checked and the likely cause. */
   readonly message: string
+  /** @internal The narrower case of the code, if that has its own default level. */
+  readonly case?: DiagnosticCase
 }
 
 export type DiagnosticLevel = 'off' | 'warn' | 'error'
@@ -50,7 +59,7 @@ export class DiagnosticSet {
   add(diagnostic: Diagnostic): void {
     const key = getDiagnosticKey(diagnostic)
     const known = this.byKey.get(key)
-    if (known === undefined || diagnostic.message < known.message) this.byKey.set(key, diagnostic)
+    if (known === undefined || takesPrecedence(diagnostic, known)) this.byKey.set(key, diagnostic)
   }
 
   /** Adds everything that the synchronous `body` emits. */
@@ -69,6 +78,19 @@ export class DiagnosticSet {
   }
 }
 
+const severities = { note: 0, warn: 1, error: 2 } as const
+
+/** The more severe one is kept. The message only makes the choice independent of the order. */
+function takesPrecedence(a: Diagnostic, b: Diagnostic): boolean {
+  const difference = severities[getDefaultLevel(a)] - severities[getDefaultLevel(b)]
+  return difference === 0 ? a.message < b.message : difference > 0
+}
+
+function getDefaultLevel(diagnostic: Diagnostic): DefaultLevel {
+  return (diagnostic.case ? diagnosticCases[diagnostic.case] : diagnosticCodes[diagnostic.code])
+    .level
+}
+
 export function mergeDiagnostics(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const merged = new DiagnosticSet()
   for (const diagnostic of diagnostics) merged.add(diagnostic)
@@ -82,7 +104,8 @@ export function applyLevels(
 ): ReportedDiagnostic[] {
   return mergeDiagnostics(diagnostics).flatMap((diagnostic) => {
     const level = selectLevel(diagnostic, levels)
-    return level === 'off' ? [] : [{ ...diagnostic, level }]
+    const { code, subject, message } = diagnostic
+    return level === 'off' ? [] : [{ code, subject, message, level }]
   })
 }
 
@@ -90,11 +113,9 @@ function selectLevel(
   diagnostic: Diagnostic,
   levels: DiagnosticLevels = {},
 ): ReportedDiagnostic['level'] | 'off' {
-  const isNote = noteCodes.includes(diagnostic.code)
-  if (typeof levels === 'string') return isNote && levels !== 'off' ? 'note' : levels
-  return (
-    levels[getDiagnosticKey(diagnostic)] ?? levels[diagnostic.code] ?? (isNote ? 'note' : 'warn')
-  )
+  const byDefault = getDefaultLevel(diagnostic)
+  if (typeof levels === 'string') return byDefault === 'note' && levels !== 'off' ? 'note' : levels
+  return levels[getDiagnosticKey(diagnostic)] ?? levels[diagnostic.code] ?? byDefault
 }
 
 export function isErrorLevel({ level }: ReportedDiagnostic): boolean {
@@ -103,9 +124,17 @@ export function isErrorLevel({ level }: ReportedDiagnostic): boolean {
 
 const labels = { note: 'Note', warn: 'Warning', error: 'Error' } as const
 
-/** The line ends with the key under which the option `diagnostics` sets its level. */
+/**
+ * The line ends with the key under which the option `diagnostics` sets its level. An error also says
+ * how to accept it.
+ */
 export function formatDiagnostic(diagnostic: ReportedDiagnostic): string {
-  return `${labels[diagnostic.level]}: ${diagnostic.message} [${getDiagnosticKey(diagnostic)}]`
+  const { level, message } = diagnostic
+  const key = getDiagnosticKey(diagnostic)
+  if (level !== 'error') return `${labels[level]}: ${message} [${key}]`
+  const sentence = /[.?!]$/.test(message) ? message : `${message}.`
+  const literal = /['\\\n]/.test(key) ? JSON.stringify(key) : `'${key}'`
+  return `${labels.error}: ${sentence} To accept this, set diagnostics: { ${literal}: 'off' }. [${key}]`
 }
 
 export function createNotExercised(subject: string, description: string): Diagnostic {

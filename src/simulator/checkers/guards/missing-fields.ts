@@ -64,6 +64,7 @@ export class MissingFieldWatcher {
       : 'An output has node, at and value; a send has from, to, at and message.'
     emitDiagnostic({
       code: 'suspicious-code',
+      case: 'broken-property',
       subject: `${property}/${field}`,
       message: `'${property}' reads the field '${field}', which does not exist. ${advice}`,
     })
