@@ -9,14 +9,15 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 /** A checkpoint can have gigabytes, so a file is judged by its start where that is enough. */
 const PREFIX_BYTES = 1 << 16
 
-/** These files may begin and end with the same tag. */
-const markupExtensions = /\.(mdx?|html?|vue|svelte|astro)$/i
 const startOfCodeOrMarkup = /^(import .*['"{]|export (default|const|function) |\/[/*]|\{|<[?!])/
-const punctuationOfCodeOrProse = /[{}[=<]|[,;] |[.;]$/
 
+/** XML and CSV that do not begin like lightcone's own need their extension. */
 const recognizers = {
-  XML: isXml,
-  CSV: isCsv,
+  XML: (start: string, path: string) =>
+    start.startsWith('<?xml') || (hasExtension(path, '.xml') && hasRootElement(path)),
+  CSV: (start: string, path: string) =>
+    start.startsWith('"student","points"') ||
+    (hasExtension(path, '.csv') && !isCodeOrBinary(start)),
   JSON: isJson,
   checkpoint: (start: string) => start.startsWith('{"format":"lightcone checkpoint"'),
   part: (start: string) => start.startsWith('{"format":"lightcone-part/'),
@@ -46,10 +47,11 @@ function isReplaceable(path: string, format: OutputFormat): boolean {
   }
 }
 
-/** Without a declaration, one root element must enclose the file. */
-function isXml(start: string, path: string): boolean {
-  if (start.startsWith('<?xml')) return true
-  if (!start.startsWith('<') || markupExtensions.test(path)) return false
+function hasExtension(path: string, extension: string): boolean {
+  return extname(path).toLowerCase() === extension
+}
+
+function hasRootElement(path: string): boolean {
   const text = readTextFile(path)
     .replace(/<!--.*?-->|<!DOCTYPE[^>]*>/gs, '')
     .trim()
@@ -62,17 +64,6 @@ function isJson(_start: string, path: string): boolean {
   return JSON.parse(readTextFile(path)) !== undefined
 }
 
-/** Almost any text is a CSV of one column, so it needs the extension, or rows of equal width. */
-function isCsv(start: string, path: string): boolean {
-  if (startOfCodeOrMarkup.test(start) || start.includes('\0')) return false
-  if (extname(path).toLowerCase() === '.csv') return true
-  const rows = readTextFile(path)
-    .replace(/"[^"]*"/g, 'quoted')
-    .trim()
-    .split(/[\r\n]+/)
-  if (rows.length < 2 || punctuationOfCodeOrProse.test(rows[0]!)) return false
-  return [',', ';', '\t'].some((separator) => {
-    const widths = new Set(rows.map((row) => row.split(separator).length))
-    return widths.size === 1 && !widths.has(1)
-  })
+function isCodeOrBinary(start: string): boolean {
+  return startOfCodeOrMarkup.test(start) || start.includes('\0')
 }
