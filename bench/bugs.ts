@@ -1,5 +1,5 @@
 /**
- * `npm run bench -- bugs [filter words] [--repeats 3] [--seeds 10000] [--strategies random,swarm]
+ * `npm run bench -- bugs [filter words] [--repeats 3] [--seeds 10000] [--strategies random,adversary]
  * [--shrink 30s] [--json file] [--markdown file]`: measures how soon each strategy finds each
  * planted bug, in its own scenario and under chaos, and how far the failing plan shrinks. Ctrl-C
  * stops early and prints the results so far.

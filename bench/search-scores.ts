@@ -73,7 +73,8 @@ function runLightcone(
   return {
     bug,
     failedAt: records.find(({ type }) => type === 'failure')?.seed.toString() ?? null,
-    guidedRuns: report.guidedRuns,
+    // `games` is the JSON key for guided runs.
+    guidedRuns: report.games,
     cpuSeconds: Number(/^CPU time: (\d+)$/m.exec(stderr)?.[1]) / 1e6,
   }
 }

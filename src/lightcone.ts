@@ -2,7 +2,6 @@
 
 export * from './engine.ts'
 export * from './entries/consistent-hashing.ts'
-export * from './entries/deprecated/aliases.ts'
 export * from './entries/paxos.ts'
 export * from './entries/raft.ts'
 export * from './entries/three-phase-commit.ts'

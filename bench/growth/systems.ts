@@ -198,7 +198,7 @@ export const systemCases: GrowthCases = {
         ...cluster(
           2,
           lockWorker(redlock)({
-            service: { instances: servers, ttl: seconds(1) },
+            service: { servers, ttl: seconds(1) },
             store: 'store',
             turns: 50 * scale,
           }),

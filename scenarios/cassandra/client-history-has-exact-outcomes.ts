@@ -13,7 +13,7 @@ const store = cassandraCluster(shortTimeouts)
 interface Case {
   /** The think time before each operation. */
   readonly everyMs: number
-  readonly options?: CassandraClientOptions
+  readonly options?: Partial<CassandraClientOptions>
   /** Each operation with its output, or with 'failed' or 'indeterminate'. */
   readonly operations: readonly (readonly [input: CassandraInput, expected: unknown])[]
 }

@@ -23,7 +23,12 @@ const workload = {
   isRead: () => false,
 }
 const client = (thinkTimeMs: number) =>
-  cassandraClient({ nodes, workload, operations: 3, thinkTime: [ms(thinkTimeMs), ms(thinkTimeMs)] })
+  cassandraClient({
+    servers: nodes,
+    workload,
+    operations: 3,
+    thinkTime: [ms(thinkTimeMs), ms(thinkTimeMs)],
+  })
 
 export default scenario({
   title:

@@ -16,8 +16,8 @@ export default scenario({
   nodes: {
     // The default grace period of ten days is shortened to two seconds.
     ...cluster(3, cassandra({ gcGrace: seconds(2), timeout: ms(500) })),
-    writer: cassandraClient({ nodes: ['n1'], workload: writing, ...after(ms(400)) }),
-    reader: cassandraClient({ nodes: ['n2'], workload: reading, ...after(ms(2_500)) }),
+    writer: cassandraClient({ servers: ['n1'], workload: writing, ...after(ms(400)) }),
+    reader: cassandraClient({ servers: ['n2'], workload: reading, ...after(ms(2_500)) }),
     operator: nodetool({
       commands: ['n1', 'n2', 'n3'].map((node) => ({ after: seconds(4), node, command: 'repair' })),
     }),

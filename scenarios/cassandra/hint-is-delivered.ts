@@ -21,7 +21,7 @@ export default scenario({
   nodes: {
     ...cluster(3, cassandra({ gossipEvery: ms(200) })),
     client: cassandraClient({
-      nodes: ['n1'],
+      servers: ['n1'],
       workload,
       operations: 1,
       thinkTime: [ms(500), ms(500)],

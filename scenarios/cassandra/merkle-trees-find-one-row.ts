@@ -22,7 +22,7 @@ export default scenario({
     'Merkle trees find the few rows out of a hundred that a node missed, and only those are sent',
   nodes: {
     ...cluster(3, cassandra({ hintedHandoff: false })),
-    client: cassandraClient({ nodes: ['n1'], workload, operations: 100, thinkTime: [0, 0] }),
+    client: cassandraClient({ servers: ['n1'], workload, operations: 100, thinkTime: [0, 0] }),
     operator: nodetool({
       commands: ['n1', 'n2', 'n3'].map((node) => ({ after: seconds(4), node, command: 'repair' })),
     }),

@@ -21,7 +21,7 @@ export default scenario({
   nodes: {
     ...cluster(4, cassandra(options)),
     joiner: later(cassandra({ ...options, bootstrap: true })),
-    ...cluster(3, cassandraClient({ nodes, operations: 40, timeout: ms(500) }), 'client'),
+    ...cluster(3, cassandraClient({ servers: nodes, operations: 40, timeout: ms(500) }), 'client'),
     operator: nodetool({ commands: [{ after: seconds(3), node: 'n4', command: 'decommission' }] }),
   },
   faults: [at(seconds(1), addNode('joiner')), chaos({ nodes, atMost: 2 })],

@@ -11,7 +11,7 @@ export default scenario({
     ...cluster(
       3,
       cassandraClient({
-        nodes,
+        servers: nodes,
         consistency: 'ONE',
         workload,
         operations: 20,

@@ -8,7 +8,7 @@ export default scenario({
     ...cluster(
       3,
       cassandraClient({
-        nodes: ['n1', 'n2', 'n3', 'n4', 'n5'],
+        servers: ['n1', 'n2', 'n3', 'n4', 'n5'],
         operations: 40,
         timeout: ms(500),
       }),

@@ -25,7 +25,12 @@ export default scenario({
     ...cluster(3, cassandra({ timeout: ms(300), hintedHandoff: false })),
     ...cluster(
       2,
-      cassandraClient({ nodes, consistency: 'ONE', timeout: ms(400), thinkTime: [0, ms(100)] }),
+      cassandraClient({
+        servers: nodes,
+        consistency: 'ONE',
+        timeout: ms(400),
+        thinkTime: [0, ms(100)],
+      }),
       'client',
     ),
     operator: nodetool({

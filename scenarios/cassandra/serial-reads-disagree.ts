@@ -37,9 +37,9 @@ export default scenario({
     'Two serial reads must not disagree on a write that timed out, though one replica has accepted it',
   nodes: {
     ...cluster(3, cassandra({ timeout: ms(100) })),
-    writer: cassandraClient({ nodes: ['n1'], workload: writing, serial: true, operations: 2 }),
+    writer: cassandraClient({ servers: ['n1'], workload: writing, serial: true, operations: 2 }),
     reader: cassandraClient({
-      nodes: ['n2'],
+      servers: ['n2'],
       workload: reading,
       serial: true,
       operations: 2,

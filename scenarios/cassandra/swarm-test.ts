@@ -51,7 +51,7 @@ const gcGrace = seconds(3)
 const lastRepairAt = ms(5_200)
 
 /** Levels at which every read overlaps every write. `LOCAL` and `EACH` need two sites. */
-const levels: Record<string, CassandraClientOptions> = {
+const levels: Record<string, Partial<CassandraClientOptions>> = {
   serial: { serial: true },
   quorum: {},
   'write all, read one': { consistency: 'ALL', reads: 'ONE' },

@@ -13,7 +13,13 @@ import { cassandra, cassandraClient } from 'lightcone/cassandra'
 
 const nodes = ['n1', 'n2', 'n3']
 const workload = casWorkload({ keys: 1, values: 3 })
-const client = cassandraClient({ nodes, workload, serial: true, operations: 30, timeout: ms(600) })
+const client = cassandraClient({
+  servers: nodes,
+  workload,
+  serial: true,
+  operations: 30,
+  timeout: ms(600),
+})
 
 export default scenario({
   title: 'Concurrent compare-and-sets are linearizable under chaos',

@@ -13,7 +13,7 @@ import {
 import { chubby, chubbyLock } from 'lightcone/chubby'
 
 const worker = lockWorker(chubbyLock)
-const service = { cell: ['c1'], lockDelay: ms(1), retryEvery: ms(100) }
+const service = { servers: ['c1'], lockDelay: ms(1), retryEvery: ms(100) }
 const plan = { service, store: 'store', turns: 1 }
 
 export default scenario({

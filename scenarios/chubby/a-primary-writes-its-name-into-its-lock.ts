@@ -26,7 +26,7 @@ const cell = ['c1', 'c2', 'c3', 'c4', 'c5']
 const path = '/ls/local/primary'
 
 const chubbySession = part('session', chubbyClient, {
-  options: () => ({ cell, gracePeriod: seconds(2), retryEvery: ms(100) }),
+  options: () => ({ servers: cell, gracePeriod: seconds(2), retryEvery: ms(100) }),
   answered(state: Server, answer: ChubbyAnswer, ctx: Ctx) {
     if (answer.type !== 'done') return
     if (answer.request.type === 'open') chubbySession.ask(state, ctx, { type: 'acquire', path })

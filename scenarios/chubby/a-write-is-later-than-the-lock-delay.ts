@@ -12,7 +12,7 @@ import {
 import { chubby, chubbyLock } from 'lightcone/chubby'
 
 const worker = lockWorker(chubbyLock)
-const service = { cell: ['c1'], lockDelay: seconds(1), retryEvery: ms(100) }
+const service = { servers: ['c1'], lockDelay: seconds(1), retryEvery: ms(100) }
 const workerOptions = { service, store: 'store', turns: 1 }
 
 export default scenario({

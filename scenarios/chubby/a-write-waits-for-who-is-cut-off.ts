@@ -12,7 +12,7 @@ import {
 } from 'lightcone'
 import { chubby, chubbyFileClient, everyFileOperationReturns } from 'lightcone/chubby'
 
-const clientOptions = { cell: ['c1', 'c2', 'c3'], retryEvery: ms(100) } as const
+const clientOptions = { servers: ['c1', 'c2', 'c3'], retryEvery: ms(100) } as const
 const workload = registerWorkload({ keys: 1 })
 const reading = { ...workload, next: () => ({ f: 'read', key: 'k1' }) as const }
 

@@ -18,7 +18,12 @@ export default scenario({
     ...cluster(5, chubby({ lease: ms(800), longLease: ms(800), masterLease: ms(300) }), 'c'),
     ...cluster(
       3,
-      chubbyFileClient({ cell, operations: 25, gracePeriod: seconds(2), retryEvery: ms(100) }),
+      chubbyFileClient({
+        servers: cell,
+        operations: 25,
+        gracePeriod: seconds(2),
+        retryEvery: ms(100),
+      }),
       'client',
     ),
   },

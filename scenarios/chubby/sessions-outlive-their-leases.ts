@@ -21,7 +21,7 @@ type Nodes = Record<'c1' | 'c2' | 'c3', ChubbyReplica> & { client1: RegisterClie
 
 const cell = ['c1', 'c2', 'c3'] as const
 const client = {
-  cell,
+  servers: cell,
   retryEvery: ms(100),
   workload: registerWorkload({ keys: 1 }),
   operations: 30,

@@ -16,7 +16,12 @@ import { chubby, chubbyLock, chubbySafety } from 'lightcone/chubby'
 
 const cell = ['c1', 'c2', 'c3', 'c4', 'c5']
 const worker = lockWorker(chubbyLock)
-const service = { cell, lockDelay: seconds(1), gracePeriod: seconds(2), retryEvery: ms(100) }
+const service = {
+  servers: cell,
+  lockDelay: seconds(1),
+  gracePeriod: seconds(2),
+  retryEvery: ms(100),
+}
 
 export default scenario({
   title: 'Workers with a Chubby lock get exclusive access to a store under chaos',

@@ -40,7 +40,7 @@ const services: Readonly<Record<string, LockService>> = {
     servers: cluster(3, chubby({ lease: ttl, longLease: ttl, masterLease: ms(300) }), 's'),
     worker(plan) {
       const service = {
-        cell: serverIds,
+        servers: serverIds,
         lockDelay: ms(1),
         gracePeriod: seconds(1),
         retryEvery: ms(100),
@@ -51,7 +51,7 @@ const services: Readonly<Record<string, LockService>> = {
   zookeeper: {
     servers: cluster(3, zookeeper({ tick: ms(200) }), 's'),
     worker: (plan) =>
-      workers.zookeeper({ ...plan, store, service: { ensemble: serverIds, sessionTimeout: ttl } }),
+      workers.zookeeper({ ...plan, store, service: { servers: serverIds, sessionTimeout: ttl } }),
   },
   'lease-lock': {
     servers: cluster(3, leaseServer({ ttl }), 's'),
@@ -60,7 +60,7 @@ const services: Readonly<Record<string, LockService>> = {
   },
   redlock: {
     servers: cluster(3, redlockInstance({ longestTtl: ttl }), 's'),
-    worker: (plan) => workers.redlock({ ...plan, store, service: { instances: serverIds, ttl } }),
+    worker: (plan) => workers.redlock({ ...plan, store, service: { servers: serverIds, ttl } }),
   },
 }
 

@@ -13,7 +13,7 @@ import { redlock, redlockInstance } from 'lightcone/redlock'
 
 const instances = ['r1', 'r2', 'r3', 'r4', 'r5']
 const worker = lockWorker(redlock)
-const workerOptions = { service: { instances, ttl: seconds(1) }, store: 'store', turns: 1 }
+const workerOptions = { service: { servers: instances, ttl: seconds(1) }, store: 'store', turns: 1 }
 
 export default scenario({
   title:

@@ -14,7 +14,7 @@ import { redlock, redlockInstance } from 'lightcone/redlock'
 
 const instances = ['r1']
 const worker = lockWorker(redlock)
-const workerOptions = { service: { instances, ttl: seconds(1) }, store: 'store', turns: 1 }
+const workerOptions = { service: { servers: instances, ttl: seconds(1) }, store: 'store', turns: 1 }
 
 export default scenario({
   title: 'A single instance provides fencing tokens, so the store rejects a former lock holder',

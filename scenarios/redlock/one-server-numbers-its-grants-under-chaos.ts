@@ -14,7 +14,7 @@ import {
 import { redlock, redlockInstance } from 'lightcone/redlock'
 
 const worker = lockWorker(redlock)
-const service = { instances: ['r1'], ttl: seconds(1) }
+const service = { servers: ['r1'], ttl: seconds(1) }
 
 export default scenario({
   title: 'Workers with fencing tokens from a single instance get exclusive access under chaos',

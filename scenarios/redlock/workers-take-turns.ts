@@ -21,7 +21,11 @@ export default scenario({
   title: 'Workers take turns with a lock on five instances, provided that they never pause',
   nodes: {
     ...cluster(5, redlockInstance({ longestTtl: seconds(1) }), 'r'),
-    ...cluster(3, worker({ service: { instances, ttl: seconds(1) }, store: 'store' }), 'worker'),
+    ...cluster(
+      3,
+      worker({ service: { servers: instances, ttl: seconds(1) }, store: 'store' }),
+      'worker',
+    ),
     store: guardedStore(),
   },
   // No pauses or slowdowns, which would outlast a lease: see a-pause-outlives-the-lease.

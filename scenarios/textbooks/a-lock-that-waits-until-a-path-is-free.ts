@@ -28,7 +28,7 @@ const path = '/lock'
  * result is ignored. The fix is to check the result and wait again after a rejection.
  */
 const session = part('session', zookeeperClient, {
-  options: () => ({ ensemble: ['n1', 'n2', 'n3'] }),
+  options: () => ({ servers: ['n1', 'n2', 'n3'] }),
   answered(state: Lock, response: ZookeeperAnswer, ctx: Ctx) {
     if (state.caller === null) return
     if (response.type === 'changed') session.ask(state, ctx, { type: 'exists', path, watch: true })

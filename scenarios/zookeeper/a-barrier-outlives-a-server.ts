@@ -32,7 +32,7 @@ const path = '/barrier'
 const watchBarrier = { type: 'exists', path, watch: true }
 
 const keeperSession = part('session', zookeeperClient, {
-  options: () => ({ ensemble: ['z3'] }),
+  options: () => ({ servers: ['z3'] }),
   answered(_state: object, answer: ZookeeperAnswer, ctx: Ctx) {
     if (answer.type === 'done' && answer.request.type === 'create')
       ctx.broadcast({ type: 'ready' }, ['r1', 'r2', 'r3'])
@@ -56,7 +56,7 @@ const keeper = defineNode<{ hasOpened: boolean }, Message, object, 'open'>('keep
 
 /** The barrier recipe: wait while the znode exists, and check again whenever the watch fires. */
 const runnerSession = part('session', zookeeperClient, {
-  options: () => ({ ensemble: ['z1', 'z2'], sessionTimeout: seconds(4) }),
+  options: () => ({ servers: ['z1', 'z2'], sessionTimeout: seconds(4) }),
   answered(state: Runner, answer: ZookeeperAnswer, ctx: Ctx) {
     if (answer.type === 'refused') runnerSession.ask(state, ctx, answer.request)
     else if (answer.type === 'changed' || answer.request.type === 'sync')

@@ -19,7 +19,7 @@ import {
 
 type Ctx = Context<never, Record<never, never>, 'change'>
 
-const options = () => ({ ensemble: ['n1', 'n2', 'n3'] })
+const options = () => ({ servers: ['n1', 'n2', 'n3'] })
 const ready = '/ready'
 const settings = ['/host', '/port'] as const
 

@@ -23,7 +23,7 @@ export default scenario({
   title: 'A follower misses transactions that its leader purges, and is sent the whole tree',
   nodes: {
     ...cluster(3, zookeeper({ tick: ms(200), snapCount: 5 })),
-    ...cluster(2, zookeeperStoreClient({ ensemble: ['n2', 'n3'], operations: 25 }), 'c'),
+    ...cluster(2, zookeeperStoreClient({ servers: ['n2', 'n3'], operations: 25 }), 'c'),
   },
   faults: [
     at(ms(300), crash('n1', { lasts: seconds(3) })),

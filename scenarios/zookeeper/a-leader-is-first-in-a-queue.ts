@@ -25,7 +25,7 @@ const ensemble = ['z1', 'z2', 'z3']
 
 /** Leader election uses the lock recipe: the first in the queue leads until its session ends. */
 const queue = part('queue', zookeeperLock, {
-  options: () => ({ ensemble, sessionTimeout: seconds(1) }),
+  options: () => ({ servers: ensemble, sessionTimeout: seconds(1) }),
   answered(state: Server, answer: LockAnswer, ctx: Ctx) {
     if (answer.type === 'locked') {
       ctx.note('a server leads')

@@ -23,7 +23,7 @@ type Message = { type: 'written' }
 const path = '/news'
 
 const writerSession = part('session', zookeeperClient, {
-  options: () => ({ ensemble: ['n3'] }),
+  options: () => ({ servers: ['n3'] }),
   // This message bypasses ZooKeeper, which therefore guarantees no order between the two clients.
   answered: (_state: object, _answer: ZookeeperAnswer, ctx: Context<Message>) =>
     ctx.send('reader', { type: 'written' }),
@@ -39,7 +39,7 @@ const writer = defineNode<object, Message, object, 'write'>('writer', {
 })
 
 const readerSession = part('session', zookeeperClient, {
-  options: () => ({ ensemble: ['n1'] }),
+  options: () => ({ servers: ['n1'] }),
   answered({ found }: Reader, answer: ZookeeperAnswer) {
     if (answer.type === 'done' && answer.request.type === 'exists')
       found.push(answer.value !== null)

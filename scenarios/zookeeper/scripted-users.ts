@@ -32,7 +32,7 @@ type Answer =
 /** A request and all responses to it. A response without times is due promptly. */
 type Step = readonly [time: number, request: Request, ...responses: (string | Expected)[]]
 
-interface Script extends ZookeeperClientOptions {
+interface Script extends Partial<ZookeeperClientOptions> {
   readonly steps: readonly Step[]
   /** Every `opened`, `disconnected`, `resumed` and `expired` event. Unchecked by default. */
   readonly events?: readonly Expected[]

@@ -22,7 +22,7 @@ export default scenario({
     ...cluster(3, zookeeper({ tick: ms(200), snapCount: 4 })),
     ...cluster(
       3,
-      worker({ service: { ensemble, sessionTimeout: seconds(1) }, store: 'store' }),
+      worker({ service: { servers: ensemble, sessionTimeout: seconds(1) }, store: 'store' }),
       'worker',
     ),
     store: guardedStore(),

@@ -16,7 +16,12 @@ export default scenario({
     ...cluster(5, zookeeper({ tick: ms(200), snapCount: 4 })),
     ...cluster(
       3,
-      zookeeperStoreClient({ ensemble, operations: 20, sessionTimeout: seconds(1), watches: true }),
+      zookeeperStoreClient({
+        servers: ensemble,
+        operations: 20,
+        sessionTimeout: seconds(1),
+        watches: true,
+      }),
       'c',
     ),
   },

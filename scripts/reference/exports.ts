@@ -236,7 +236,7 @@ function readDocstring(declarations: readonly ts.Declaration[]): Docstring {
       .getText()
       .replace(/^\/\*\*\s*|\s*\*\/$/g, '')
       .replace(/^[ \t]*\* ?/gm, '')
-      .replace(/^(?=@)| (?=@(?:defaultValue|deprecated|internal)\b)/, '\n')
+      .replace(/^(?=@)| (?=@(?:defaultValue|internal)\b)/, '\n')
       .split(/\n(?=@)/),
   )
   return {

@@ -112,12 +112,6 @@ export const GROUPS: readonly Group[] = [
     manual: 'model-checking',
     sources: ['verify/', 'simulator/simulation/scenario/verify-bounds'],
   },
-  {
-    page: 'deprecated',
-    title: 'Replace deprecated names',
-    manual: 'development',
-    sources: ['entries/deprecated/'],
-  },
 ]
 
 /** @throws Error if no group lists the file that declares the name. */

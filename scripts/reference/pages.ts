@@ -40,7 +40,7 @@ export function createPages(modules: readonly Module[]): Map<string, string> {
 function checkDocstrings(modules: readonly Module[]): void {
   const missing = modules
     .flatMap(({ exports }) => exports)
-    .filter(({ doc }) => doc.text === '' && !doc.tags.some(({ name }) => name === 'deprecated'))
+    .filter(({ doc }) => doc.text === '')
     .map(({ name, file }) => `${name} in ${file}`)
   if (missing.length > 0)
     throw new Error(`These exports need a docstring:\n${[...new Set(missing)].join('\n')}`)
@@ -249,7 +249,7 @@ class Layout {
       if (name === 'example') return formatExample(text.replace(/^```\w*\n|\n```$/g, ''))
       const prose = this.formatText(text, page).replace(/\.?$/, '.')
       if (name === 'param' || name === 'typeParam') return prose.replace(/^(\w+)( -)?/, '`$1`:')
-      const label = { defaultValue: 'Default:', deprecated: '**Deprecated.**' }[name]
+      const label = { defaultValue: 'Default:' }[name]
       return `${label ?? name[0]!.toUpperCase() + name.slice(1)} ${prose}`
     })
     return [this.formatText(doc.text, page), ...tags].filter((block) => block !== '')

@@ -11,8 +11,6 @@
  *   it replicates.
  * - A `View` is a version of the membership; `allReachTheLastView` checks that all nodes install
  *   the final one.
- * - `administrator` and `Breach` are deprecated names of `storeAdministrator` and
- *   `PlacementViolation`.
  */
 export {
   type Administrator,
@@ -133,4 +131,3 @@ export {
 export type { StoreNode } from '../protocols/consistent-hashing/store-state.ts'
 export type { View } from '../protocols/consistent-hashing/view.ts'
 export { storeSwarmTest } from '../swarm-tests/store.ts'
-export { administrator, type Breach } from './deprecated/aliases.ts'

@@ -32,7 +32,7 @@ export function listBatchDiagnostics(
   batch: Batch,
   isOfOneProperty = false,
 ): Diagnostic[] {
-  const { hasPassed, notExercised } = evaluateBatch(scenario, batch)
+  const { asDeclared, notExercised } = evaluateBatch(scenario, batch)
   return [
     ...listCheckDiagnostics(batch),
     ...(batch.departures && batch.failed === 0 ? [describeDepartureCount(batch.departures)] : []),
@@ -44,7 +44,7 @@ export function listBatchDiagnostics(
     ...(batch.failed + batch.shown.length === 0
       ? describeUnusedHandlers(listUnusedHandlers(batch.handlerUses))
       : []),
-    ...(hasPassed ? describeCoverageGaps(scenario, batch.perils) : []),
+    ...(asDeclared ? describeCoverageGaps(scenario, batch.perils) : []),
   ]
 }
 
@@ -153,8 +153,8 @@ function describeIdleGenerators({ faults }: Scenario, batch: Batch): Diagnostic[
 /** Equal hashes show equal events, but a value that a node drew and kept may still differ. */
 function describeIdenticalRuns(scenario: Scenario, batch: Batch): Diagnostic[] {
   const { nodes, faults } = scenario
-  const { seeds, failed, undecided, shown, commonHash, callCoverage, guidedRuns, roughRuns } = batch
-  const hasOtherRuns = hasEffectiveFault(callCoverage) || Boolean(guidedRuns || roughRuns)
+  const { seeds, failed, undecided, shown, commonHash, callCoverage, games, roughRuns } = batch
+  const hasOtherRuns = hasEffectiveFault(callCoverage) || Boolean(games || roughRuns)
   if (commonHash === undefined || seeds < 2 || hasOtherRuns) return []
   if (failed + undecided + shown.length > 0) return []
   // A script is meant to give one schedule.

@@ -17,7 +17,7 @@ import { hasEffectiveFault } from './systematic/call-coverage.ts'
 /** How a batch compares with what its scenario declares. */
 interface BatchVerdict {
   /** Whether the scenario passed: every declared expectation was met. */
-  readonly hasPassed: boolean
+  readonly asDeclared: boolean
   /** Required properties that were violated. */
   readonly violated: readonly string[]
   /** Expected violations that no seed produced. */
@@ -27,25 +27,24 @@ interface BatchVerdict {
   /** Properties that were never evaluated, fault kinds never injected, and, if none was, idle conditions. */
   readonly notExercised: readonly string[]
   /** Warnings about gaps in fault coverage. Empty unless the scenario passed. */
-  readonly coverageGaps: readonly string[]
+  readonly neverMet: readonly string[]
   /** Results of the statistical properties over all seeds. */
-  readonly statisticalVerdicts: Readonly<Record<string, DistributionVerdict>>
+  readonly judgements: Readonly<Record<string, DistributionVerdict>>
   /** Statistical properties with too little data for a decision. */
   readonly open: readonly string[]
 }
 
 export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
-  const statisticalVerdicts = checkStatisticalProperties(scenario, batch)
-  const undecidedNames = Object.keys(statisticalVerdicts).filter(
-    (name) => statisticalVerdicts[name]!.answer === 'undecided',
+  const judgements = checkStatisticalProperties(scenario, batch)
+  const undecidedNames = Object.keys(judgements).filter(
+    (name) => judgements[name]!.answer === 'undecided',
   )
   const holds = scenario.holds.map(({ name }) => name)
   const violates = scenario.violates.map(({ name }) => name)
   const violated = [
     ...new Set([
       ...holds.filter(
-        (name) =>
-          batch.properties[name]?.violated || statisticalVerdicts[name]?.answer === 'violated',
+        (name) => batch.properties[name]?.violated || judgements[name]?.answer === 'violated',
       ),
       // Such as a handler that throws, which no scenario has to list.
       ...batch.failures.map(({ property }) => property),
@@ -53,7 +52,7 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
   ]
   const shown = new Set(batch.shown.map(({ property }) => property))
   const notShown = violates.filter((name) =>
-    statisticalVerdicts[name] ? statisticalVerdicts[name].answer === 'holds' : !shown.has(name),
+    judgements[name] ? judgements[name].answer === 'holds' : !shown.has(name),
   )
   const notReached = scenario.reaches
     .filter(({ name }) => !batch.properties[name]?.exercised)
@@ -66,7 +65,7 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
   const notInjected = Object.keys(batch.faults).filter(
     (kind) => !batch.faults[kind] && (kind !== 'restart' || expectsRestart),
   )
-  const hasPassed =
+  const asDeclared =
     violated.length +
       notShown.length +
       notReached.length +
@@ -74,7 +73,7 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
       batch.undecided ===
     0
   return {
-    hasPassed,
+    asDeclared,
     violated,
     notShown,
     notReached,
@@ -86,10 +85,10 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
       // faults because the protocol is correct.
       ...(hasInjectedFault(batch) ? [] : listIdleCallbacks(batch, ['trigger', 'condition'])),
     ],
-    coverageGaps: hasPassed
+    neverMet: asDeclared
       ? describeCoverageGaps(scenario, batch.perils).map(({ message }) => message)
       : [],
-    statisticalVerdicts,
+    judgements,
     open: undecidedNames,
   }
 }
@@ -124,7 +123,7 @@ function checkStatisticalProperties(
   scenario: Scenario,
   batch: Batch,
 ): Record<string, DistributionVerdict> {
-  const statisticalVerdicts: Record<string, DistributionVerdict> = {}
+  const judgements: Record<string, DistributionVerdict> = {}
   const getValues = (runs: readonly { value: number }[]) => runs.map(({ value }) => value)
   // Only statistical properties have `judge`, which evaluates the values of all runs together.
   for (const { name, judge } of [...scenario.holds, ...scenario.violates]) {
@@ -144,10 +143,10 @@ function checkStatisticalProperties(
       groups.length === 0
         ? [judge(getValues(runs), unit)]
         : groups.map((group) => getJudge(group[0]!.seed)(getValues(group), unit))
-    statisticalVerdicts[name] =
+    judgements[name] =
       verdicts.find(({ answer }) => answer === 'violated') ??
       verdicts.find(({ answer }) => answer === 'undecided') ??
       verdicts[0]!
   }
-  return statisticalVerdicts
+  return judgements
 }

@@ -77,9 +77,9 @@ export interface Tally extends SearchCounts {
   /** Total events of the seeds. */
   readonly events: number
   /** Number of guided runs. */
-  readonly guidedRuns: number
+  readonly games: number
   /** Total events of the guided runs. */
-  readonly eventsOfGuidedRuns: number
+  readonly eventsOfGames: number
   /** @internal Whether any seed had them. */
   readonly hasConcurrentSockets?: true
   /** @internal Whether a full disk refused a write in any seed. */
@@ -194,8 +194,8 @@ export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, storesPl
     failed: failed ? 1 : 0,
     undecided: undecided ? 1 : 0,
     events: run.events,
-    guidedRuns: 0,
-    eventsOfGuidedRuns: 0,
+    games: 0,
+    eventsOfGames: 0,
     hash: hash.digest(),
     commonHash: run.hash,
     ...(run.logCandidates && { logCandidates: mergeLogCandidates(run.logCandidates) }),

@@ -26,7 +26,7 @@ export function listUnmetExpectations(
   return [
     ...[...verdict.violated, ...verdict.open].map(
       (name) =>
-        `Expected '${name}' to hold over ${seeds}, but ${verdict.statisticalVerdicts[name]?.sentence ?? 'it failed, and is listed under violates too'}.`,
+        `Expected '${name}' to hold over ${seeds}, but ${verdict.judgements[name]?.sentence ?? 'it failed, and is listed under violates too'}.`,
     ),
     ...verdict.notShown.map((name) => `'${name}' is listed under violates, but held in ${where}.`),
     ...verdict.notReached.map((name) => `'${name}' was not reached in ${where}.`),

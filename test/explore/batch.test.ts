@@ -157,14 +157,14 @@ it('expects a violation only in the variants that list it', () => {
 
 it('reports violated, missing, unreached and unexercised properties', () => {
   expect(evaluateBatch(rolled, combined)).toEqual({
-    hasPassed: false,
-    statisticalVerdicts: {},
+    asDeclared: false,
+    judgements: {},
     open: [],
     violated: ['no six'],
     notShown: [],
     notReached: ['a seven'],
     notExercised: ['fault duplication'],
-    coverageGaps: [],
+    neverMet: [],
   })
   expect(evaluateBatch(rolled, emptyBatch(rolled))).toMatchObject({ notShown: ['no five'] })
 })

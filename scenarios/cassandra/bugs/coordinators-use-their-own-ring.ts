@@ -25,8 +25,8 @@ export default scenario({
   nodes: {
     ...cluster(4, cassandra({ ...slow, bug })),
     joiner: later(cassandra({ ...slow, bootstrap: true, bug })),
-    ...cluster(2, cassandraClient({ ...client, nodes: ['n1', 'n2', 'n3', 'n4'] }), 'client'),
-    newcomer: cassandraClient({ ...client, nodes: ['joiner'] }),
+    ...cluster(2, cassandraClient({ ...client, servers: ['n1', 'n2', 'n3', 'n4'] }), 'client'),
+    newcomer: cassandraClient({ ...client, servers: ['joiner'] }),
   },
   // The joiner's writes often reach too few of the old ring's replicas.
   network: { links: { 'joiner>n1': lossyLink, 'joiner>n2': lossyLink } },

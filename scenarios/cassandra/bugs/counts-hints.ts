@@ -13,7 +13,7 @@ export default scenario({
     ...cluster(
       3,
       cassandraClient({
-        nodes,
+        servers: nodes,
         workload,
         operations: 25,
         thinkTime: [ms(20), ms(150)],

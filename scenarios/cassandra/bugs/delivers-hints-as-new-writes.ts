@@ -12,7 +12,7 @@ export default scenario({
     ...cluster(
       2,
       cassandraClient({
-        nodes,
+        servers: nodes,
         workload,
         operations: 20,
         thinkTime: [0, ms(100)],

@@ -25,7 +25,7 @@ export default scenario({
   title: 'A coordinator overwrites a proposal that was chosen but not yet committed',
   nodes: {
     ...cluster(3, cassandra({ bug: 'overlooks-accepted-proposals' })),
-    ...cluster(3, cassandraClient({ ...client, nodes: ['n1', 'n2', 'n3'] }), 'client'),
+    ...cluster(3, cassandraClient({ ...client, servers: ['n1', 'n2', 'n3'] }), 'client'),
   },
   until: seconds(3),
   violates: [linearizable(casRegisterModel())],

@@ -10,15 +10,15 @@ export default scenario({
   title: 'A read returns before read repair completes, and the next read returns an older value',
   nodes: {
     ...cluster(3, cassandra({ timeout: ms(200), bug })),
-    writer: cassandraClient({ nodes: ['n1'], workload: writing, thinkTime: [0, ms(50)] }),
+    writer: cassandraClient({ servers: ['n1'], workload: writing, thinkTime: [0, ms(50)] }),
     near: cassandraClient({
-      nodes: ['n1'],
+      servers: ['n1'],
       workload: reading,
       operations: 20,
       thinkTime: [0, ms(10)],
     }),
     far: cassandraClient({
-      nodes: ['n2', 'n3'],
+      servers: ['n2', 'n3'],
       workload: reading,
       operations: 80,
       thinkTime: [0, ms(10)],

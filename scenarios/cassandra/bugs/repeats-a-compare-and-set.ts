@@ -28,7 +28,7 @@ export default scenario({
       3,
       cassandraClient({
         ...client,
-        nodes: ['n1', 'n2', 'n3'],
+        servers: ['n1', 'n2', 'n3'],
         attempts: 3,
         bug: 'repeats-a-compare-and-set',
       }),

@@ -13,7 +13,7 @@ import { chubby, chubbyFileClient } from 'lightcone/chubby'
 const bug = 'answers-after-its-lease'
 const cell = ['c1', 'c2', 'c3'] as const
 const clientOptions = {
-  cell,
+  servers: cell,
   retryEvery: ms(100),
   operations: 60,
   thinkTime: [ms(50), ms(100)],

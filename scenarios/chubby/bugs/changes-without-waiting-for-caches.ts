@@ -13,7 +13,7 @@ import { chubby, chubbyFileClient } from 'lightcone/chubby'
 
 const bug = 'changes-without-waiting-for-caches'
 const cell = ['c1', 'c2', 'c3'] as const
-const clientOptions = { cell, retryEvery: ms(100), bug } as const
+const clientOptions = { servers: cell, retryEvery: ms(100), bug } as const
 const workload = registerWorkload({ keys: 1 })
 const reading = { ...workload, next: () => ({ f: 'read', key: 'k1' }) as const }
 

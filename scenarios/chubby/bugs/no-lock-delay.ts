@@ -14,7 +14,7 @@ import { chubby, chubbyLock } from 'lightcone/chubby'
 const bug = 'no-lock-delay'
 const worker = lockWorker(chubbyLock)
 const workerOptions = {
-  service: { cell: ['c1'], lockDelay: seconds(5), retryEvery: ms(100) },
+  service: { servers: ['c1'], lockDelay: seconds(5), retryEvery: ms(100) },
   store: 'store',
   turns: 1,
 }

@@ -14,7 +14,7 @@ import { chubby, chubbyLock } from 'lightcone/chubby'
 const bug = 'shortens-leases'
 const worker = lockWorker(chubbyLock)
 const workerOptions = {
-  service: { cell: ['c1'], lockDelay: ms(1), retryEvery: ms(100) },
+  service: { servers: ['c1'], lockDelay: ms(1), retryEvery: ms(100) },
   store: 'store',
   turns: 1,
 }

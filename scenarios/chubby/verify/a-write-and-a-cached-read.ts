@@ -6,7 +6,7 @@ const client = (
   operations: number,
 ) =>
   chubbyFileClient({
-    cell: ['c1'],
+    servers: ['c1'],
     workload: { ...registerWorkload(), next: () => input },
     operations,
     thinkTime: [0, 0],

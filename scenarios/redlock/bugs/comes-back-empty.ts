@@ -13,7 +13,7 @@ import { redlock, redlockInstance } from 'lightcone/redlock'
 
 const instances = ['r1', 'r2', 'r3', 'r4', 'r5'] as const
 const worker = lockWorker(redlock)
-const workerOptions = { service: { instances, ttl: seconds(2) }, store: 'store' }
+const workerOptions = { service: { servers: instances, ttl: seconds(2) }, store: 'store' }
 
 export default scenario({
   title: 'Instances that restart without their keys grant a lock that is still held',

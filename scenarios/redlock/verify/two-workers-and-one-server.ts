@@ -3,7 +3,7 @@ import { redlock, redlockInstance } from 'lightcone/redlock'
 
 const worker = lockWorker(redlock)
 const workerOptions = {
-  service: { instances: ['r1'], ttl: ms(100), timeout: ms(50), driftBound: 0 },
+  service: { servers: ['r1'], ttl: ms(100), timeout: ms(50), driftBound: 0 },
   store: 'store',
   turns: 1,
   writes: 2,

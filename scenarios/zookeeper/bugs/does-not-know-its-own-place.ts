@@ -13,7 +13,7 @@ import { zookeeper, zookeeperLock } from 'lightcone/zookeeper'
 
 const ensemble = ['n1', 'n2', 'n3']
 const worker = lockWorker(zookeeperLock)
-const service = { ensemble, bug: 'does-not-know-its-own-place' } as const
+const service = { servers: ensemble, bug: 'does-not-know-its-own-place' } as const
 
 export default scenario({
   title: 'A client queues up twice, and waits for itself',

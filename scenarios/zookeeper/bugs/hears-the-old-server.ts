@@ -12,7 +12,7 @@ import {
 import { fifoClientOrder, zookeeper, zookeeperStoreClient } from 'lightcone/zookeeper'
 
 const client = {
-  ensemble: ['n2', 'n1'],
+  servers: ['n2', 'n1'],
   sessionTimeout: ms(600),
   workload: registerWorkload({ keys: 1 }),
   operations: 60,

@@ -15,7 +15,7 @@ import { zookeeper, zookeeperLock } from 'lightcone/zookeeper'
 const ensemble = ['n1', 'n2', 'n3']
 const worker = lockWorker(zookeeperLock)
 const service = {
-  ensemble,
+  servers: ensemble,
   sessionTimeout: seconds(1),
   bug: 'keeps-its-place-without-its-session',
 } as const

@@ -12,7 +12,7 @@ import {
 import { zookeeper, zookeeperStoreClient } from 'lightcone/zookeeper'
 
 const client = {
-  ensemble: ['n2', 'n3', 'n1'],
+  servers: ['n2', 'n3', 'n1'],
   workload: registerWorkload({ keys: 1 }),
   operations: 60,
   thinkTime: [0, ms(20)],

@@ -2,7 +2,7 @@ import { cluster, constant, ms, registerWorkload, scenario, seconds } from 'ligh
 import { notificationBeforeChange, zookeeper, zookeeperStoreClient } from 'lightcone/zookeeper'
 
 const client = {
-  ensemble: ['n1', 'n2', 'n3'],
+  servers: ['n1', 'n2', 'n3'],
   workload: registerWorkload({ keys: 2 }),
   watches: true,
 } as const

@@ -12,7 +12,7 @@ const client = (
   input: { f: 'read'; key: string } | { f: 'write'; key: string; value: string },
 ) =>
   zookeeperStoreClient({
-    ensemble: [server],
+    servers: [server],
     workload: { ...registerWorkload(), next: () => input },
     operations: 2,
     thinkTime: [0, 0],

@@ -159,7 +159,7 @@ function parseSweepParameters(
 /** Describes a failure at one point of the sweep, whose metrics then come from a broken system. */
 function describeFailure({ file, runError, batch }: ScenarioOutcome): string[] {
   const where = `With ${formatParameters(file.parameters!)}`
-  if (runError !== null) return [`${where}, ${formatRunName(runError.seed)}: ${runError.message}`]
+  if (runError !== null) return [`${where}, ${formatRunName(runError.seed)}: ${runError.sentence}`]
   const [failure] = batch.failures
   if (failure === undefined) return []
   return [
@@ -169,11 +169,11 @@ function describeFailure({ file, runError, batch }: ScenarioOutcome): string[] {
 
 /** A sweep often looks for the point at which a statistic leaves its bound, so that is no failure. */
 function listPointDiagnostics({ file, scenario, batch }: ScenarioOutcome): ReportedDiagnostic[] {
-  const { violated, statisticalVerdicts, notReached } = evaluateBatch(scenario, batch)
+  const { violated, judgements, notReached } = evaluateBatch(scenario, batch)
   // A sweep measures; it does not search for the faults that break a system.
   const diagnostics = listBatchDiagnostics(scenario, { ...batch, perils: [] })
   for (const name of violated)
-    if (name in statisticalVerdicts)
+    if (name in judgements)
       diagnostics.push({
         code: 'hidden-failure',
         subject: name,

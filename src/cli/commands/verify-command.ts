@@ -4,7 +4,7 @@ import { version } from '../../corpus/version.ts'
 import { commandFilter } from '../../credentials/credential-filter.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
 import { loadSingleScenario } from '../../runner/loader/scenario-loader.ts'
-import { legacySourceDigest, sourceDigest } from '../../runner/loader/source-digest.ts'
+import { isEarlierDigest, sourceDigest } from '../../runner/loader/source-digest.ts'
 import {
   readCheckpointHeader,
   requireSameSearch,
@@ -102,14 +102,13 @@ export async function verifyCommand(
       scenarios.length,
     )
     if (checkpointHeader !== null) {
-      // `source` is the hash of the scenario's code, which version 0.1.0 computed differently.
-      const isLegacyDigest =
+      const hasEarlierDigest =
         checkpointHeader.source !== identity!.source &&
-        checkpointHeader.source === (await legacySourceDigest(file))
+        (await isEarlierDigest(file, checkpointHeader.source))
       requireSameSearch(
         options.resume!,
         checkpointHeader,
-        isLegacyDigest ? { ...identity!, source: checkpointHeader.source } : identity!,
+        hasEarlierDigest ? { ...identity!, source: checkpointHeader.source } : identity!,
       )
     }
     const task = {

@@ -175,14 +175,14 @@ function formatSavedReport(
   ]
 }
 
-/** `unfit` means that the failure cannot be replayed. */
+/** `unfit` means that the failure cannot be replayed; `declared`, that the scenario expects it. */
 function formatUnexpectedOutcome({
   path,
   property,
   outcome,
   message,
   note,
-  isExpected,
+  declared,
 }: SavedOutcome): string[] {
   if (outcome === 'undecided') return [`${formatMark('undecided')} ${path}: ${message}`]
   if (outcome === 'unfit')
@@ -190,7 +190,7 @@ function formatUnexpectedOutcome({
       `${formatMark('undecided')} ${path} cannot be replayed: ${message}`,
       `  ${formatCommand('corpus', 'prune')}`,
     ]
-  if (isExpected)
+  if (declared)
     return [`${formatMark('failed')} ${path}: '${property}' holds, but is expected to be violated`]
   return [
     `${formatMark('failed')} ${path}: '${property}' still does not hold`,

@@ -102,7 +102,7 @@ export function getStatus(outcome: ScenarioOutcome, saved: readonly SavedOutcome
   if (runError !== null || verdict.violated.length > 0 || !unexpected.every(isInconclusive))
     return 'failed'
   if (!complete || batch.undecided + verdict.open.length > 0) return 'undecided'
-  if (!verdict.hasPassed) return 'failed'
+  if (!verdict.asDeclared) return 'failed'
   return unexpected.length > 0 || hasErrorDiagnostic(outcome) ? 'undecided' : 'passed'
 }
 
@@ -124,13 +124,12 @@ export function formatResult(outcome: ScenarioOutcome, { saved }: TableOptions):
   const { scenario, batch, runError, complete, skippedSeeds } = outcome
   const unexpectedSaved = findUnexpected(outcome, saved).length
   if (runError?.type === 'difference')
-    return `${formatRunName(runError.seed)} is nondeterministic: ${runError.message}`
-  if (runError !== null) return `${formatRunName(runError.seed)}: ${runError.message}`
+    return `${formatRunName(runError.seed)} is nondeterministic: ${runError.sentence}`
+  if (runError !== null) return `${formatRunName(runError.seed)}: ${runError.sentence}`
   const verdict = evaluateBatch(scenario, batch)
   const parts: string[] = []
   // A sample that ends at a failure cannot decide a statistical property.
-  const isDecided = (name: string) =>
-    !skippedSeeds || !Object.hasOwn(verdict.statisticalVerdicts, name)
+  const isDecided = (name: string) => !skippedSeeds || !Object.hasOwn(verdict.judgements, name)
   const [violated, open] = [verdict.violated.filter(isDecided), verdict.open.filter(isDecided)]
   if (violated.length > 0)
     parts.push(
@@ -151,7 +150,7 @@ export function formatResult(outcome: ScenarioOutcome, { saved }: TableOptions):
   else if (!complete) parts.push('stopped')
   const statisticalViolations = scenario.violates
     .map(({ name }) => name)
-    .filter((name) => verdict.statisticalVerdicts[name]?.answer === 'violated')
+    .filter((name) => verdict.judgements[name]?.answer === 'violated')
   const expectedViolations = [
     ...batch.shown.map(({ property }) => property),
     ...statisticalViolations,

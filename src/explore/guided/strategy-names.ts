@@ -8,11 +8,7 @@ export const strategyNames = ['adversary', 'random'] as const
 
 export type StrategyName = (typeof strategyNames)[number]
 
-/** Removed strategies, accepted as aliases of `adversary`. */
-const legacyNames = ['swarm', 'priorities', 'coverage']
-
 /** @throws UsageError for an unknown strategy. */
 export function parseStrategy(name: string): StrategyName {
-  if (legacyNames.includes(name)) return 'adversary'
   return parseName(name, strategyNames, `a strategy: ${strategyNames.join(', ')}`)
 }

@@ -55,7 +55,7 @@ export function extractCompletions(): SiteNames {
   const entries = [...files['/lightcone/lightcone.d.ts']!.matchAll(/'\.\/(.+)\.ts'/g)]
   const exports = entries.flatMap(([, entry]) => [
     ...files[`/lightcone/${entry}.d.ts`]!.matchAll(
-      /^export (?!type).*\{(.+)\} from '\.\.?\/(?!deprecated\/)(.+)\.ts'/gm,
+      /^export (?!type).*\{(.+)\} from '\.\.?\/(.+)\.ts'/gm,
     ),
   ])
   return {

@@ -51,14 +51,10 @@ export class LocalWorkers implements Required<Workers> {
         { ...workItem, seeds: { first: seeds.first, last: seed - 1 } },
         signal,
       )
+      const sentence = message + location
       return {
         ...earlierResult,
-        runError: earlierResult.runError ?? {
-          type: 'stuck',
-          seed,
-          kind,
-          message: message + location,
-        },
+        runError: earlierResult.runError ?? { type: 'stuck', seed, kind, sentence },
       }
     }
   }

@@ -8,6 +8,7 @@ import { withParameters } from '../../simulator/simulation/scenario/parameters.t
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { bundleUserCode } from './bundle.ts'
 import { createCompilerPlugin } from './bundler-plugin.ts'
+import { listEarlierSpellings } from './earlier-spellings.ts'
 import { ModuleLoader } from './module-loader.ts'
 import type { ScenarioFile } from './scenario-files.ts'
 import { loadScenario } from './scenario-loader.ts'
@@ -49,11 +50,16 @@ export async function sourceDigest(file: ScenarioFile): Promise<string> {
   return hash.digest('hex')
 }
 
-/** The digest used in checkpoints from version 0.1.0, where the bundler compiled the TypeScript. */
-export async function legacySourceDigest(file: ScenarioFile): Promise<string> {
-  return createHash('sha256')
-    .update(await bundle(file, false))
-    .digest('hex')
+/**
+ * Whether a stored checkpoint's digest is that of this scenario in an earlier form. Checkpoints of
+ * 0.1.0 hashed a bundle that the bundler had compiled. Those up to 0.10.0 may have hashed a name
+ * that the scenario has had to replace since.
+ */
+export async function isEarlierDigest(file: ScenarioFile, digest: string): Promise<boolean> {
+  for (const usesCompiler of [true, false])
+    for (const code of listEarlierSpellings(await bundle(file, usesCompiler)))
+      if (createHash('sha256').update(code).digest('hex') === digest) return true
+  return false
 }
 
 async function bundle({ path, name }: ScenarioFile, usesCompiler: boolean): Promise<string> {

@@ -1,4 +1,4 @@
-// The worker thread of mutation testing. A trial is one run: a seed, or a guided run, in
+// The worker thread of mutation testing. A trial is one run: a seed, or a guided run (`game`), in
 // which `GuidedSearch` picks the faults as the run proceeds.
 
 import { GuidedSearch } from '../../explore/guided/guided-search.ts'
@@ -85,7 +85,7 @@ export async function createRunner({ code, mutants, mutatesClients }: CodeTask):
   /** Runs the seeds and guided runs without mutations, recording which mutants each one covers. */
   function runBaseline({ scenario, seeds, addsGuidedRuns, vitals }: BaselineTask): Baseline {
     const baselineRuns: BaselineRun[] = []
-    const tally = { seeds: 0, failed: 0, events: 0, guidedRuns: 0, eventsOfGuidedRuns: 0 }
+    const tally = { seeds: 0, failed: 0, events: 0, games: 0, eventsOfGames: 0 }
     const attempt = (trial: Trial): FailedTrial | null => {
       mutantSwitch.reached.fill(0)
       const { reason, ...outcome } = runTrial(trial, vitals)
@@ -94,8 +94,8 @@ export async function createRunner({ code, mutants, mutatesClients }: CodeTask):
         tally.seeds++
         tally.events += outcome.events
       } else {
-        tally.guidedRuns++
-        tally.eventsOfGuidedRuns += outcome.events
+        tally.games++
+        tally.eventsOfGames += outcome.events
       }
       baselineRuns.push({ ...trial, ...outcome, reached: mutantSwitch.reached.slice() })
       return null
@@ -111,11 +111,7 @@ export async function createRunner({ code, mutants, mutatesClients }: CodeTask):
     for (const work of listWork(schedule, [seeds], () => tally)) {
       const { first, last } = work.kind === 'seed' ? work.seeds : work
       for (let number = first; number <= last; number++) {
-        const failure = attempt({
-          scenario,
-          type: work.kind === 'seed' ? 'seed' : 'guidedRun',
-          number,
-        })
+        const failure = attempt({ scenario, type: work.kind === 'seed' ? 'seed' : 'game', number })
         if (failure !== null) return { runs: baselineRuns, failure }
       }
     }
@@ -134,7 +130,7 @@ export async function createRunner({ code, mutants, mutatesClients }: CodeTask):
       const scenario = scenarios[index]!
       scenarios[index] = { ...scenario, events: Math.min(scenario.events, limit) }
     }
-    let traceChanged = false
+    let differed = false
     const reachedKeys = new Set<string>()
     for (const { hash, ...trial } of trials) {
       const { reason, ...outcome } = runTrial(trial, vitals)
@@ -143,13 +139,13 @@ export async function createRunner({ code, mutants, mutatesClients }: CodeTask):
         return { type: 'killed', failure: { ...trial, reason: flood } }
       }
       if (reason !== null) return { type: 'killed', failure: { ...trial, reason } }
-      if (outcome.hash !== hash) traceChanged = true
+      if (outcome.hash !== hash) differed = true
       for (const name of outcome.reachedProperties) reachedKeys.add(`${trial.scenario} ${name}`)
     }
     const missing = expectedProperties.find(
       ({ scenario, name }) => !reachedKeys.has(`${scenario} ${name}`),
     )
-    if (missing === undefined) return { type: 'survived', traceChanged }
+    if (missing === undefined) return { type: 'lived', differed }
     const { name, ...trial } = missing
     return { type: 'killed', failure: { ...trial, reason: `no run shows ${name} any more` } }
   }
@@ -158,7 +154,7 @@ export async function createRunner({ code, mutants, mutatesClients }: CodeTask):
     vitals[watchdogLayout.runsOffset]!++
     const scenario = scenarios[index]!
     try {
-      if (type === 'guidedRun') {
+      if (type === 'game') {
         guidedSearches[index] ??= new GuidedSearch(scenario)
         // The `vitals` option receives the watchdog's progress counters.
         const { events, failingRun } = guidedSearches[index].run(number, {

@@ -31,10 +31,10 @@ export interface WhatIfResult {
   /** Number of planned faults that were scheduled before the run ended. */
   readonly dueFaults: number
   /**
-   * The first divergence from the original run: its description and the transcript
-   * lines around it. `null` if the runs are identical.
+   * The first divergence from the original run: its description (`sentence`) and the transcript
+   * lines around it (`parting`). `null` if the runs are identical.
    */
-  readonly difference: { readonly message: string; readonly divergence: Parting } | null
+  readonly difference: { readonly sentence: string; readonly parting: Parting } | null
   /** The replay token of the modified plan, if it fails. */
   readonly token: string | null
 }
@@ -68,8 +68,8 @@ export function compareChangedRun(scenario: Scenario, task: WhatIfTask & ThreadT
     script: formatScript(scenario, changed),
     dueFaults: changed.faults.filter(({ at }) => at <= endedAt).length,
     difference: difference && {
-      message: difference.message,
-      divergence: partingOf(originalRun.trace!, modifiedRun.trace!, difference),
+      sentence: difference.sentence,
+      parting: partingOf(originalRun.trace!, modifiedRun.trace!, difference),
     },
     token:
       property === undefined

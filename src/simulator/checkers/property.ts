@@ -246,8 +246,6 @@ export interface Property {
   readonly judge?: (values: readonly number[], unit: string) => DistributionVerdict
   /** @internal The compared view, from `watchView`. `hasValue` is absent until it is evaluated. */
   readonly watchedView?: { hasValue?: boolean } | undefined
-  /** @internal Unused. It stays because the declarations of 0.3.0 have it. */
-  readonly predicates?: readonly unknown[]
   /** Creates the monitor for one run. */
   monitor(nodes: WatchedNodes): Monitor
   /** The form used by the model checker. Without it, the property is checked in simulation only. */

@@ -154,8 +154,6 @@ export interface EventDescription {
   readonly isDiscarded?: boolean
   /** A few words for a diagram, such as `rename`. */
   readonly label?: string
-  /** @deprecated Reports do not read it. */
-  readonly dependsOn?: readonly number[]
   /**
    * Whether the event began a wait that has not ended, or is the first anomaly at its node since
    * such a wait began. Call it when the run is over.

@@ -64,11 +64,6 @@ export class Checkpoint<Sim extends Copyable<Sim>> {
     )
   }
 
-  /** @deprecated Use {@link objectCount}. */
-  get objects(): number {
-    return this.objectCount
-  }
-
   /** Simulation time in µs. */
   get now(): number {
     return this.saved.now
@@ -113,11 +108,6 @@ export class Checkpoints<Sim extends Copyable<Sim>> {
    */
   findLatest(condition: (checkpoint: Checkpoint<Sim>) => boolean): Checkpoint<Sim> | null {
     return this.checkpoints.findLast(condition) ?? null
-  }
-
-  /** @deprecated Use {@link findLatest}. */
-  latest(condition: (checkpoint: Checkpoint<Sim>) => boolean): Checkpoint<Sim> | null {
-    return this.findLatest(condition)
   }
 
   private take(position: number, simulation: Sim): void {

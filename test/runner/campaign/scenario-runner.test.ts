@@ -63,7 +63,7 @@ describe('lightcone run --strategy', () => {
     const outs = await Promise.all(
       ['1', '3'].map(async (jobs) => (await run('lamps', '--seeds', '20', '--jobs', jobs)).out),
     )
-    expect(outs[0]).toMatch(/"seeds":20,.*"guidedRuns":[1-9]/)
+    expect(outs[0]).toMatch(/"seeds":20,.*"games":[1-9]/)
     expect(new Set(outs).size).toBe(1)
   })
 
@@ -84,8 +84,8 @@ describe('lightcone run --strategy', () => {
       run('lamps/blink', '--seeds', '20', '--strategy', 'random'),
       run('lamps/blink', '--seeds', '20'),
     ])
-    expect(random.out).toContain('"guidedRuns":0')
-    expect(guided.out.replace(/"guidedRuns":\d+/, '"guidedRuns":0')).toBe(random.out)
+    expect(random.out).toContain('"games":0')
+    expect(guided.out.replace(/"games":\d+/, '"games":0')).toBe(random.out)
   })
 
   it('saves a failure found by a guided run and replays it', { tags: 'slow' }, async () => {
@@ -100,11 +100,11 @@ describe('lightcone run --strategy', () => {
     expect(replayed.out).toContain('leader completeness is violated')
   })
 
-  it('lists the strategies for an unknown name, and accepts former names', async () => {
+  it('lists the strategies for an unknown name', async () => {
     const { code, err } = await run('--strategy', 'randm')
     expect(code).toBe(64)
     expect(err).toContain("Expected a strategy: adversary, random, got 'randm'. Did you mean")
-    expect((await run('lamps/blink', '--seeds', '3', '--strategy', 'swarm')).code).toBe(0)
+    expect((await run('lamps/blink', '--seeds', '3', '--strategy', 'swarm')).code).toBe(64)
   })
 })
 
@@ -119,10 +119,10 @@ describe('lightcone run --until-quiet', () => {
       ),
     )
     expect(outs[1]).toBe(outs[0])
-    const { seeds, probabilityOfNew, verdict } = JSON.parse(outs[0]!)
+    const { seeds, probabilityOfNew, asDeclared } = JSON.parse(outs[0]!)
     expect(seeds).toBeLessThan(5_000)
     expect(probabilityOfNew).toBeLessThanOrEqual(0.05)
-    expect(verdict).toBe('passed')
+    expect(asDeclared).toBe(true)
   })
 
   it('reports the probability of new coverage', { tags: 'slow' }, async () => {

@@ -151,7 +151,7 @@ describe.each(['__proto__', 'constructor'])('the key %s, which every object inhe
 
   it('names a Redlock lock that is released', () => {
     const worker = lockWorker(redlock)({
-      service: { instances: ['n1'] },
+      service: { servers: ['n1'] },
       store: 'store',
       lock: key,
     })

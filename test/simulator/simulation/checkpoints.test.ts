@@ -134,17 +134,3 @@ describe('the checkpoints of a run', () => {
     expect(checkpoints.findLatest(({ position }) => position <= 5000)!.position).toBe(4608)
   })
 })
-
-describe('the released names under Simulation.hosts and Simulation.checkpoints', () => {
-  it('still work', () => {
-    const simulation = new Simulation(askingOverConnections, { seed: 1 })
-    const [host] = simulation.hosts
-    expect(host!.isThere).toBe(true)
-    expect(host!.persistentFields()).toEqual(host!.snapshotPersistent())
-
-    const checkpoints = new Checkpoints<Simulation>(2)
-    checkpoints.takeIfDue(10_000, new Simulation(askingOverConnections, { seed: 1, record: true }))
-    const checkpoint = checkpoints.latest(() => true)!
-    expect(checkpoint.objects).toBe(checkpoint.objectCount)
-  })
-})

@@ -33,9 +33,7 @@ export type CassandraInput = CasRegisterInput | Transaction<ReadWrite>
 /** Options of `cassandraClient`. */
 export interface CassandraClientOptions extends PaceOptions {
   /** Coordinators to contact. The client moves to the next one when a request fails. */
-  readonly servers?: readonly NodeId[]
-  /** @deprecated Use `servers`. */
-  readonly nodes?: readonly NodeId[]
+  readonly servers: readonly NodeId[]
   /**
    * Consistency level of all statements.
    * @defaultValue `'QUORUM'`
@@ -100,15 +98,13 @@ export interface CassandraClient extends ClientProgress {
   requests?: { readonly statement: Statement; readonly caller: Caller; attempts: number }[]
 }
 
-type Settings = CassandraClientOptions & { readonly servers: readonly NodeId[] }
-
 type Message = Statement | StatementResponse | Disconnected
-type Ctx = Context<Message, Settings, 'next' | 'timeout'>
+type Ctx = Context<Message, CassandraClientOptions, 'next' | 'timeout'>
 
 /** The only column that the client reads and writes. */
 const column = 'value'
 
-const definition = defineNode<CassandraClient, Message, Settings, 'next' | 'timeout'>(
+const definition = defineNode<CassandraClient, Message, CassandraClientOptions, 'next' | 'timeout'>(
   'cassandra-client',
   {
     client: true,
@@ -164,17 +160,19 @@ const definition = defineNode<CassandraClient, Message, Settings, 'next' | 'time
   },
 )
 
-const checkOptions = is.options<CassandraClientOptions>({
-  servers: is.nameList(),
-  nodes: is.nameList(),
-  consistency: checkConsistency,
-  reads: checkConsistency,
-  serial: is.boolean(),
-  attempts: is.integer(),
-  ...workloadShape,
-  timeout: is.time(),
-  bug: (bug) => selectRules(bug as string),
-})
+const checkOptions = is.options<CassandraClientOptions>(
+  {
+    servers: is.nameList(),
+    consistency: checkConsistency,
+    reads: checkConsistency,
+    serial: is.boolean(),
+    attempts: is.integer(),
+    ...workloadShape,
+    timeout: is.time(),
+    bug: (bug) => selectRules(bug as string),
+  },
+  ['servers'],
+)
 
 /**
  * A sequential Cassandra client. Like real drivers, it assigns write timestamps itself. An
@@ -184,14 +182,9 @@ const checkOptions = is.options<CassandraClientOptions>({
  * that parent, one at a time, and gives each one response.
  * @throws UsageError if an option is invalid.
  */
-export const cassandraClient = withParsedOptions(definition, (options: CassandraClientOptions) => {
-  const { servers, nodes } = checkOptions(options, 'cassandraClient()')
-  is.ensure(
-    (servers === undefined) !== (nodes === undefined),
-    "Expected cassandraClient({ servers }), such as servers: ['n1', 'n2'], or its former name nodes, but not both.",
-  )
-  return { ...options, servers: (servers ?? nodes)! }
-})
+export const cassandraClient = withParsedOptions(definition, (options: CassandraClientOptions) =>
+  checkOptions(options, 'cassandraClient()'),
+)
 
 /**
  * Liveness: once the cluster has healed, every client operation returns or is abandoned. `within`

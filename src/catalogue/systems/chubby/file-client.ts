@@ -14,7 +14,6 @@ import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
 import { part } from '../../../simulator/node/parts/part.ts'
 import * as is from '../../../simulator/options/checks.ts'
-import { resolveServerList } from '../../../simulator/options/server-list.ts'
 import { chubbyClient } from './client.ts'
 import type { ChubbyAnswer } from './client-state.ts'
 import { root } from './database.ts'
@@ -57,27 +56,22 @@ const session = part('session', chubbyClient, {
   },
 })
 
-const getServers = (options: ChubbyFileClientOptions) =>
-  resolveServerList(options, 'cell', 'chubbyFileClient')
-
 const definition = defineNode<RegisterClient, never, ChubbyFileClientOptions, 'next'>(
   'chubby-file-client',
   {
     // The generic register workload, which calls `sendOperation` for each operation.
-    ...registerClient(getServers, sendOperation),
+    ...registerClient(({ servers }: ChubbyFileClientOptions) => servers, sendOperation),
     parts: [session],
   },
 )
 
-const checkOptions = is.options<ChubbyFileClientOptions>({ ...clientShape, ...workloadShape })
+const checkOptions = is.options<ChubbyFileClientOptions>({ ...clientShape, ...workloadShape }, [
+  'servers',
+])
 
 /** A client that reads and writes Chubby files and records a history for the register checkers. */
-export const chubbyFileClient = withParsedOptions(
-  definition,
-  (options: ChubbyFileClientOptions) => {
-    getServers(checkOptions(options, 'chubbyFileClient()'))
-    return options
-  },
+export const chubbyFileClient = withParsedOptions(definition, (options: ChubbyFileClientOptions) =>
+  checkOptions(options, 'chubbyFileClient()'),
 )
 
 /**

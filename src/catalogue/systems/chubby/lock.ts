@@ -8,7 +8,6 @@ import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
 import { part } from '../../../simulator/node/parts/part.ts'
 import * as is from '../../../simulator/options/checks.ts'
-import { resolveServerList } from '../../../simulator/options/server-list.ts'
 import { chubbyClient } from './client.ts'
 import type { ChubbyAnswer, ChubbyClient } from './client-state.ts'
 import { describeMissingDirectory, getParentPath, root } from './database.ts'
@@ -107,19 +106,21 @@ const definition = defineNode<ChubbyLocks, LockRequest | LockAnswer, ChubbyLockO
   },
 )
 
-const checkOptions = is.options<ChubbyLockOptions>({
-  ...clientShape,
-  lockDelay: is.satisfying<number>(
-    'whole µs from 0 to seconds(60)',
-    (delay) => Number.isInteger(delay) && delay >= 0 && delay <= lockDelayMax,
-  ),
-})
+const checkOptions = is.options<ChubbyLockOptions>(
+  {
+    ...clientShape,
+    lockDelay: is.satisfying<number>(
+      'whole µs from 0 to seconds(60)',
+      (delay) => Number.isInteger(delay) && delay >= 0 && delay <= lockDelayMax,
+    ),
+  },
+  ['servers'],
+)
 
 /** A client for the distributed lock problem, backed by a Chubby cell. */
-export const chubbyLock = withParsedOptions(definition, (options: ChubbyLockOptions) => {
-  resolveServerList(checkOptions(options, 'chubbyLock()'), 'cell', 'chubbyLock')
-  return options
-})
+export const chubbyLock = withParsedOptions(definition, (options: ChubbyLockOptions) =>
+  checkOptions(options, 'chubbyLock()'),
+)
 
 const countWithdrawn = ({ withdrawn }: ChubbyLocks, name: string) => withdrawn?.get(name) ?? 0
 

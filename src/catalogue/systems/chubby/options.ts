@@ -5,7 +5,6 @@ import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { invalid } from '../../../simulator/options/messages.ts'
-import { resolveServerList } from '../../../simulator/options/server-list.ts'
 import { type ChubbyBug, selectRules } from './bugs.ts'
 import type { Rules } from './rules.ts'
 
@@ -50,10 +49,8 @@ export interface ChubbyOptions extends CommonOptions {
 
 /** Options of `chubbyClient`. */
 export interface ChubbyClientOptions extends CommonOptions {
-  /** The replicas of the cell. Required, unless given as `cell`. */
-  readonly servers?: readonly NodeId[]
-  /** @deprecated Use `servers`. */
-  readonly cell?: readonly NodeId[]
+  /** The replicas of the cell. */
+  readonly servers: readonly NodeId[]
   /**
    * How long the client looks for a master after its lease expires before it abandons the session,
    * in µs (§2.8).
@@ -69,7 +66,7 @@ export interface ChubbyClientOptions extends CommonOptions {
 
 export type CellSettings = Required<Omit<ChubbyOptions, 'bug'>> & { readonly rules: Rules }
 
-export type ClientSettings = Required<Omit<ChubbyClientOptions, 'bug' | 'cell'>> & {
+export type ClientSettings = Required<Omit<ChubbyClientOptions, 'bug'>> & {
   /** The protocol decisions that a deliberate bug can override; correct by default. */
   readonly rules: Rules
 }
@@ -111,14 +108,13 @@ export function resolveCellSettings(options: ChubbyOptions): CellSettings {
 
 export const clientShape: is.Shape<ChubbyClientOptions> = {
   servers: is.nameList(),
-  cell: is.nameList(),
   gracePeriod: is.time(),
   retryEvery: is.time(),
   driftBound: validateDriftBound,
   bug: (bug) => selectRules(bug as string),
 }
 
-const checkClientOptions = is.options<ChubbyClientOptions>(clientShape)
+const checkClientOptions = is.options<ChubbyClientOptions>(clientShape, ['servers'])
 
 /**
  * Validates the options and fills in defaults.
@@ -127,7 +123,7 @@ const checkClientOptions = is.options<ChubbyClientOptions>(clientShape)
 export function resolveClientSettings(options: ChubbyClientOptions): ClientSettings {
   checkClientOptions(options, 'chubbyClient()')
   return {
-    servers: resolveServerList(options, 'cell', 'chubbyClient'),
+    servers: options.servers,
     gracePeriod: options.gracePeriod ?? seconds(45),
     retryEvery: options.retryEvery ?? ms(500),
     driftBound: options.driftBound ?? 10_000,

@@ -7,18 +7,12 @@ import type { Caller, Context, NodeId } from '../../../simulator/node/context.ts
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
 import * as is from '../../../simulator/options/checks.ts'
-import { resolveServerList } from '../../../simulator/options/server-list.ts'
 import type { InstanceMessage } from './instance.ts'
 
 /** Options of `redlock`. */
 export interface RedlockOptions {
-  /**
-   * Independent instances, typically five. A single instance also provides fencing tokens.
-   * Required, unless given as `instances`.
-   */
-  readonly servers?: readonly NodeId[]
-  /** @deprecated Use `servers`. */
-  readonly instances?: readonly NodeId[]
+  /** Independent instances, typically five. A single instance also provides fencing tokens. */
+  readonly servers: readonly NodeId[]
   /** The requested lifetime of the key in µs. @defaultValue 10 s */
   readonly ttl?: Micros
   /** How long to wait for replies in µs; far less than `ttl`. @defaultValue 50 ms */
@@ -29,8 +23,6 @@ export interface RedlockOptions {
    */
   readonly driftBound?: number
 }
-
-type Settings = RedlockOptions & { readonly instances: readonly NodeId[] }
 
 /** State of a Redlock client. */
 export interface Redlock {
@@ -56,12 +48,12 @@ export interface Redlock {
  * expiry of a held lock.
  */
 type Timeout = 'giveUp' | 'again' | 'over'
-type Ctx = Context<LockRequest | LockAnswer | InstanceMessage, Settings, Timeout>
+type Ctx = Context<LockRequest | LockAnswer | InstanceMessage, RedlockOptions, Timeout>
 
 const definition = defineNode<
   Redlock,
   LockRequest | LockAnswer | InstanceMessage,
-  Settings,
+  RedlockOptions,
   Timeout
 >('redlock', {
   initial: () => ({ attempts: 0, current: null }),
@@ -90,7 +82,7 @@ const definition = defineNode<
       ctx.reply({ type: 'unlocked', name })
     },
     set({ current }, { value, token, ttl: granted }, ctx) {
-      const { instances, ttl = seconds(10), driftBound = 10_000 } = ctx.options
+      const { servers, ttl = seconds(10), driftBound = 10_000 } = ctx.options
       if (current?.value !== value || current.isHeld || current.by.includes(ctx.from)) return
       current.by.push(ctx.from)
       if (granted !== undefined)
@@ -98,12 +90,12 @@ const definition = defineNode<
       const remaining =
         computeSafeLeaseDuration(current.shortenedTtl ?? ttl, driftBound) -
         (ctx.steadyNow - current.began)
-      if (2 * current.by.length <= instances.length || remaining <= 0) return
+      if (2 * current.by.length <= servers.length || remaining <= 0) return
       current.isHeld = true
       ctx.cancel('giveUp')
       ctx.after(remaining, 'over')
       const { name, caller } = current
-      ctx.replyTo(caller, { type: 'locked', name, token: instances.length === 1 ? token : null })
+      ctx.replyTo(caller, { type: 'locked', name, token: servers.length === 1 ? token : null })
     },
   },
   timeout: {
@@ -126,29 +118,30 @@ const definition = defineNode<
   steady: ['giveUp', 'again', 'over'],
 })
 
-const checkOptions = is.options<RedlockOptions>({
-  servers: is.names(),
-  instances: is.names(),
-  ttl: is.time(),
-  timeout: is.time(),
-  driftBound: validateDriftBound,
-})
+const checkOptions = is.options<RedlockOptions>(
+  {
+    servers: is.names(),
+    ttl: is.time(),
+    timeout: is.time(),
+    driftBound: validateDriftBound,
+  },
+  ['servers'],
+)
 
 /**
  * A client of Redlock ("Distributed locks with Redis"). It holds the lock once a majority of the
  * instances have set its key, until the shortest of their grants ends. It gives fencing tokens only
  * if there is a single instance.
  */
-export const redlock = withParsedOptions(definition, (options: RedlockOptions) => ({
-  ...checkOptions(options, 'redlock()'),
-  instances: resolveServerList(options, 'instances', 'redlock'),
-}))
+export const redlock = withParsedOptions(definition, (options: RedlockOptions) =>
+  checkOptions(options, 'redlock()'),
+)
 
 function startAttempt(state: Redlock, name: string, caller: Caller, ctx: Ctx): void {
-  const { instances, ttl = seconds(10), timeout = ms(50) } = ctx.options
+  const { servers, ttl = seconds(10), timeout = ms(50) } = ctx.options
   const value = `${ctx.self}#${++state.attempts}`
   state.current = { name, caller, value, began: ctx.steadyNow, by: [], isHeld: false }
-  ctx.broadcast({ type: 'setIfAbsent', key: name, value, ttl }, instances)
+  ctx.broadcast({ type: 'setIfAbsent', key: name, value, ttl }, servers)
   ctx.after(timeout, 'giveUp')
 }
 
@@ -158,7 +151,7 @@ function releaseKeys(state: Redlock, ctx: Ctx): void {
   if (current !== null)
     ctx.broadcast(
       { type: 'deleteIf', key: current.name, value: current.value },
-      ctx.options.instances,
+      ctx.options.servers,
     )
   ctx.cancel('giveUp')
   state.current = null

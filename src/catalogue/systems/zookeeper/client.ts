@@ -5,7 +5,6 @@ import type { Caller, Connection, Context, NodeId } from '../../../simulator/nod
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
 import * as is from '../../../simulator/options/checks.ts'
-import { resolveServerList } from '../../../simulator/options/server-list.ts'
 import {
   type Change,
   getWatchKind,
@@ -22,10 +21,8 @@ import { isAfter, noZxid, type Zxid } from './zab/history.ts'
 
 /** Options of `zookeeperClient`. */
 export interface ZookeeperClientOptions {
-  /** The servers. The client may connect to any of them. Required, unless given as `ensemble`. */
-  readonly servers?: readonly NodeId[]
-  /** @deprecated Use `servers`. */
-  readonly ensemble?: readonly NodeId[]
+  /** The servers. The client may connect to any of them. */
+  readonly servers: readonly NodeId[]
   /**
    * Session timeout in µs. Servers clamp it to between 2 and 20 ticks.
    * @defaultValue 10 s
@@ -33,7 +30,7 @@ export interface ZookeeperClientOptions {
   readonly sessionTimeout?: Micros
 }
 
-type Settings = Required<Omit<ZookeeperClientOptions, 'ensemble'>>
+type Settings = Required<ZookeeperClientOptions>
 
 /**
  * A response of the client library. `changed` is a watch event, sent later to each caller that set
@@ -200,16 +197,13 @@ const client = defineNode<
 
 /** The ZooKeeper client library. It keeps a session alive, failing over between servers. */
 export const zookeeperClient = withParsedOptions(client, (options: ZookeeperClientOptions) => {
-  const { sessionTimeout = seconds(10) } = is.options<ZookeeperClientOptions>(sessionShape)(
-    options,
-    'zookeeperClient()',
-  )
-  return { servers: resolveServerList(options, 'ensemble', 'zookeeperClient'), sessionTimeout }
+  const checkOptions = is.options<ZookeeperClientOptions>(sessionShape, ['servers'])
+  const { servers, sessionTimeout = seconds(10) } = checkOptions(options, 'zookeeperClient()')
+  return { servers, sessionTimeout }
 })
 
 export const sessionShape = {
   servers: is.nameList(),
-  ensemble: is.nameList(),
   sessionTimeout: is.time(),
 }
 

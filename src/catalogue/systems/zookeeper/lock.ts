@@ -14,7 +14,6 @@ import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
 import { part } from '../../../simulator/node/parts/part.ts'
 import * as is from '../../../simulator/options/checks.ts'
-import { resolveServerList } from '../../../simulator/options/server-list.ts'
 import { selectRules, type ZookeeperBug } from './bugs.ts'
 import {
   sessionShape,
@@ -153,12 +152,13 @@ const client = defineNode<ZookeeperLocks, LockRequest | LockAnswer, LockSettings
   },
 )
 
-const checkOptions = is.options<ZookeeperLockOptions>({ ...sessionShape, bug: is.anything })
+const checkOptions = is.options<ZookeeperLockOptions>({ ...sessionShape, bug: is.anything }, [
+  'servers',
+])
 
 /** A client for the distributed lock problem that uses ZooKeeper's lock recipe. */
 export const zookeeperLock = withParsedOptions(client, (options: ZookeeperLockOptions) => {
   const { bug, ...session } = checkOptions(options, 'zookeeperLock()')
-  resolveServerList(session, 'ensemble', 'zookeeperLock')
   return { session, rules: selectRules(bug) }
 })
 

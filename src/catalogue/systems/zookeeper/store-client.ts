@@ -14,7 +14,6 @@ import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
 import { part } from '../../../simulator/node/parts/part.ts'
 import * as is from '../../../simulator/options/checks.ts'
-import { resolveServerList } from '../../../simulator/options/server-list.ts'
 import {
   sessionShape,
   type ZookeeperAnswer,
@@ -70,33 +69,30 @@ const session = part('session', zookeeperClient, {
   },
 })
 
-const getServers = (options: ZookeeperStoreClientOptions) =>
-  resolveServerList(options, 'ensemble', 'zookeeperStoreClient')
-
 const definition = defineNode<RegisterClient, never, ZookeeperStoreClientOptions, 'next'>(
   'zookeeper-store-client',
   {
     // The generic register workload, which calls `sendOperation` for each operation.
-    ...registerClient(getServers, sendOperation),
+    ...registerClient(({ servers }: ZookeeperStoreClientOptions) => servers, sendOperation),
     parts: [session],
   },
 )
 
-const checkOptions = is.options<ZookeeperStoreClientOptions>({
-  ...sessionShape,
-  ...workloadShape,
-  watches: is.boolean(),
-})
+const checkOptions = is.options<ZookeeperStoreClientOptions>(
+  {
+    ...sessionShape,
+    ...workloadShape,
+    watches: is.boolean(),
+  },
+  ['servers'],
+)
 
 /**
  * A client that reads and writes znodes and records a history for the `orderedSequential` checker.
  */
 export const zookeeperStoreClient = withParsedOptions(
   definition,
-  (options: ZookeeperStoreClientOptions) => {
-    getServers(checkOptions(options, 'zookeeperStoreClient()'))
-    return options
-  },
+  (options: ZookeeperStoreClientOptions) => checkOptions(options, 'zookeeperStoreClient()'),
 )
 
 /**

@@ -9,25 +9,22 @@ import {
   searchTraits,
 } from '../../../explore/run-kinds.ts'
 import type { ScenarioOutcome } from '../../../runner/campaign/parallel-campaign.ts'
-import { mapValues } from '../../../simulator/data/collections.ts'
 import { writeJsonLine } from '../../output/console.ts'
 import { listDiagnostics } from '../../output/diagnostic-report.ts'
 import { summarizeMetrics } from '../../output/metrics-report.ts'
 import { getStatus } from '../../output/verdict-table.ts'
 
-/** Prints one JSON line for the scenario and one for each failing seed. */
+/**
+ * Prints one JSON line for the scenario and one for each failing seed. In the output, `games`
+ * counts guided runs, `neverMet` lists missed fault coverage points, `judgements` holds
+ * the results of statistical properties, and `situations` counts abstract states.
+ */
 export function printJson(outcome: ScenarioOutcome, saved: readonly SavedOutcome[]): void {
   const { file, scenario, batch, runError, novelty } = outcome
-  const { seeds, passed, failed, undecided, events, guidedRuns, hash, faults, properties } = batch
-  const { notExercised, coverageGaps, statisticalVerdicts } = evaluateBatch(scenario, batch)
-  const statisticalProperties = mapValues(
-    statisticalVerdicts,
-    ({ answer, estimate, sentence }) => ({
-      verdict: answer,
-      estimate,
-      message: sentence,
-    }),
-  )
+  const { seeds, passed, failed, undecided, events, games, hash, faults, properties } = batch
+  const { notExercised, neverMet, judgements } = evaluateBatch(scenario, batch)
+  // The JSON's name for "passed": the results match what the scenario declares.
+  const asDeclared = getStatus(outcome, saved) === 'passed'
   const measures = summarizeMetrics(batch)
   writeJsonLine({
     type: 'scenario',
@@ -36,25 +33,25 @@ export function printJson(outcome: ScenarioOutcome, saved: readonly SavedOutcome
     passed,
     failed,
     undecided,
-    verdict: getStatus(outcome, saved),
+    asDeclared,
     events,
-    guidedRuns,
+    games,
     ...countSearchRuns(batch),
     hash,
     faults,
     properties,
     notExercised,
-    coverageGaps,
+    neverMet,
     ...(batch.callCoverage && { callCoverage: batch.callCoverage }),
     diagnostics: listDiagnostics(outcome),
     ...(Object.keys(measures).length > 0 && { measures }),
-    ...(Object.keys(statisticalProperties).length > 0 && { statisticalProperties }),
+    ...(Object.keys(judgements).length > 0 && { judgements }),
     // `novelty` estimates how likely another seed is to add coverage.
     ...(novelty && {
       situations: novelty.stateCount,
       probabilityOfNew: novelty.nextRunProbability,
     }),
-    ...(runError && { error: runError }),
+    ...(runError && { trouble: runError }),
   })
   for (const { seed, property, node, at, message, hash: trace } of batch.failures)
     writeJsonLine({

@@ -83,7 +83,7 @@ export const runShard: RunMode = async (
     failed += batch.failed
     if (runError !== null)
       session.printReport(
-        `✗ ${loaded.file.name}, ${formatRunName(runError.seed)}: ${runError.message}`,
+        `✗ ${loaded.file.name}, ${formatRunName(runError.seed)}: ${runError.sentence}`,
       )
     if (runError?.type === 'difference') code = exitCodes.nondeterministic
     else if (code === exitCodes.ok && (runError !== null || failed > 0)) code = exitCodes.violated

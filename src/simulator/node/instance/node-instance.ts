@@ -103,11 +103,6 @@ export class NodeInstance implements RunningNode {
     return (this.status & statusBits.down) === 0
   }
 
-  /** @deprecated Use {@link isMember}. */
-  get isThere(): boolean {
-    return this.isMember
-  }
-
   /** Whether a `deploy` is waiting for its process to exit. */
   get isTerminating(): boolean {
     return this.onExit !== null
@@ -263,11 +258,6 @@ export class NodeInstance implements RunningNode {
     const tracking = this.getTracking()
     tracking.requestStateTracking()
     this.setStatus(statusBits.tracksChanges, tracking.tracksState)
-  }
-
-  /** @deprecated Use {@link snapshotPersistent}. */
-  persistentFields(): Snapshot {
-    return this.snapshotPersistent()
   }
 
   /** Takes a snapshot of the current persistent fields. */

@@ -341,11 +341,6 @@ describe('a client', () => {
     expect(simulate(retries, { seed: 1 }).history).toMatchObject([{ outcome }])
   })
 
-  it('needs either servers or nodes', () => {
-    expect(() => cassandraClient({})).toThrow('servers')
-    expect(() => cassandraClient({ servers: ['n1'], nodes: ['n1'] })).toThrow('not both')
-  })
-
   it('may give up a write that a paused coordinator runs later', () => {
     const { nodes } = cassandraCluster()
     const read = { f: 'read', key: 'k' } as const

@@ -21,7 +21,7 @@ import {
 type Script = Record<number, FileRequest>
 
 const session = part('session', chubbyClient, {
-  options: () => ({ cell: ['c1'] }),
+  options: () => ({ servers: ['c1'] }),
   answered({ heard }: { heard: unknown[] }, answer: ChubbyAnswer) {
     heard.push(
       answer.type === 'done' ? answer.value : answer.type === 'refused' ? answer.why : answer.type,

@@ -294,8 +294,3 @@ describe('chubbyLock', () => {
     expect([ann, bob]).toMatchObject([[{ name: '/shop/orders/42' }], [{ name: 'shop/orders' }]])
   })
 })
-
-it('a client takes its servers under one of two names', () => {
-  expect(() => chubbyClient({})).toThrow('chubbyClient({ servers })')
-  expect(() => chubbyLock({ servers: ['n1'], cell: ['n1'] })).toThrow('got both')
-})

@@ -106,13 +106,17 @@ it('an application node sends through a producer and receives from a consumer', 
     boot: (_state, ctx) => ctx.send('producer', { type: 'send', key: 'ada', value: 7 }),
     on: {
       sent: (_state, message) => heard.unshift(message),
-      records: (_state, message) => heard.push(message),
+      records(_state, message, ctx) {
+        heard.push(message)
+        const { partition, records } = message
+        ctx.reply({ type: 'recordsProcessed', partition, offset: records.at(-1)!.offset })
+      },
     },
   })
   run({
     shop: shop(),
     producer: kafkaProducer({ topic, records: 0 }),
-    reader: kafkaConsumer({ topics, forwardTo: 'shop' }),
+    reader: kafkaConsumer({ topics, deliverTo: 'shop' }),
   })
   expect(heard).toMatchObject([
     { partition: 'orders-0', offset: 0 },

@@ -54,8 +54,8 @@ it('delivered records are resent until they are processed', () => {
   expect([...offsets]).toEqual([0, 1, 2, 3, 4])
 })
 
-it.each([{ manualAck: false }, { forwardTo: 'other' }])('deliverTo refuses %j', (options) => {
-  expect(() => kafkaConsumer({ topics, deliverTo: 'application', ...options })).toThrow(
+it('deliverTo refuses manualAck: false', () => {
+  expect(() => kafkaConsumer({ topics, deliverTo: 'application', manualAck: false })).toThrow(
     expect.objectContaining({ code: 'invalid-value' }),
   )
 })

@@ -35,7 +35,7 @@ it.each([
         r3: redlockInstance({ longestTtl: third }),
         ...cluster(
           2,
-          lockWorker(redlock)({ service: { instances }, store: 'store', writes: 60 }),
+          lockWorker(redlock)({ service: { servers: instances }, store: 'store', writes: 60 }),
           'worker',
         ),
         store: guardedStore(),
@@ -62,7 +62,7 @@ it('refuses invalid options', () => {
   expect(() => redlockInstance({ longestTtl: '1s' })).toThrow(
     expect.objectContaining({ code: 'invalid-value' }),
   )
-  expect(() => redlock({ instances: ['r1', 'r1'] })).toThrow(
+  expect(() => redlock({ servers: ['r1', 'r1'] })).toThrow(
     expect.objectContaining({ code: 'invalid-value' }),
   )
 })

@@ -21,7 +21,7 @@ import { runUsers } from '../scripted-user.ts'
 
 it('a 10 s lock that took 180 ms to acquire is valid for 9,800 ms, allowing 20 ms for clock drift', () => {
   const lock = part('lock', redlock, {
-    options: () => ({ instances: ['n1', 'n2', 'n3'], timeout: seconds(1), driftBound: 1_000 }),
+    options: () => ({ servers: ['n1', 'n2', 'n3'], timeout: seconds(1), driftBound: 1_000 }),
     answered(times: Record<string, number>, { type }: LockAnswer, ctx: Context<never>) {
       times[type] = Math.round(ctx.now / ms(1))
     },
@@ -50,7 +50,7 @@ it('a 10 s lock that took 180 ms to acquire is valid for 9,800 ms, allowing 20 m
  */
 function runRequests(requests: Record<number, LockRequest>) {
   const lock = part('lock', redlock, {
-    options: () => ({ instances: ['n1'], ttl: seconds(1) }),
+    options: () => ({ servers: ['n1'], ttl: seconds(1) }),
     answered(state: { answers: string[] }, { type, name }: LockAnswer) {
       state.answers.push(`${type} ${name}`)
     },

@@ -18,7 +18,7 @@ import { runUsers } from '../scripted-user.ts'
 
 it('a release wakes one waiter: each watches the znode before its own, and no other', () => {
   const worker = lockWorker(zookeeperLock)({
-    service: { ensemble: ['z1'] },
+    service: { servers: ['z1'] },
     store: 'store',
     writes: 1_000,
   })

@@ -55,11 +55,6 @@ export interface KafkaConsumerOptions extends KafkaClientOptions, KafkaReadingOp
    */
   readonly deliverTo?: NodeId
   /**
-   * An application node to which each batch of `records` is sent once, as a datagram.
-   * @deprecated Loses records if the datagram is lost or the node is down. Use `deliverTo`.
-   */
-  readonly forwardTo?: NodeId
-  /**
    * For a part: commit the offset of `records`, and fetch more from their partition, only after the
    * parent has sent `recordsProcessed`.
    * @defaultValue false
@@ -89,7 +84,7 @@ export interface KafkaConsumer extends Member {
 type Settings = KafkaConsumerOptions & MemberSettings
 
 function resolveConsumerOptions(options: KafkaConsumerOptions): Settings {
-  const { bug, deliverTo, ...parsed } = withoutUndefined(
+  const { bug, ...parsed } = withoutUndefined(
     is.options<typeof options>(
       {
         topics: is.list(checkName, { min: 1, distinct: true }),
@@ -102,7 +97,6 @@ function resolveConsumerOptions(options: KafkaConsumerOptions): Settings {
         processing: is.time({ min: 0 }),
         stopAt: is.time({ min: 0 }),
         deliverTo: is.string(),
-        forwardTo: is.string(),
         manualAck: is.boolean(),
         measure: is.string(),
         bug: is.oneOf(assignorBugs),
@@ -115,11 +109,12 @@ function resolveConsumerOptions(options: KafkaConsumerOptions): Settings {
     throw invalid(
       `Expected kafkaConsumer({ protocol: '${parsed.protocol}' }) to have a group, such as group: 'billing', got none.`,
     )
-  if (deliverTo !== undefined && (parsed.forwardTo !== undefined || parsed.manualAck === false))
+  const { deliverTo } = parsed
+  if (deliverTo !== undefined && parsed.manualAck === false)
     throw invalid(
-      `Expected kafkaConsumer({ deliverTo: '${deliverTo}' }) to have neither forwardTo nor manualAck: false, because it delivers to one node and always waits for recordsProcessed.`,
+      `Expected kafkaConsumer({ deliverTo: '${deliverTo}' }) not to have manualAck: false, because it always waits for recordsProcessed.`,
     )
-  const delivery = deliverTo === undefined ? {} : { forwardTo: deliverTo, manualAck: true }
+  const delivery = deliverTo === undefined ? {} : { manualAck: true }
   return { protocol: 'eager', ...parsed, ...delivery, rules: selectKafkaRules(bug) }
 }
 
@@ -143,10 +138,10 @@ export const kafkaConsumer = defineClient<KafkaConsumer, KafkaConsumerOptions, S
       table: group === undefined && offsetReset !== 'latest' ? {} : null,
     }),
     ready(state, ctx) {
-      const { topics, group, stopAt, fetchFrom, forwardTo, manualAck } = ctx.options
+      const { topics, group, stopAt, fetchFrom, deliverTo, manualAck } = ctx.options
       // `clientId` distinguishes consumers that are embedded in the same node.
       if (getParentAddress(ctx) !== null) state.clientId = state.correlation
-      else if (manualAck && forwardTo === undefined)
+      else if (manualAck && deliverTo === undefined)
         throw invalid(
           `Expected ${ctx.self}, a kafkaConsumer({ manualAck }), to be a part or to have deliverTo, so that someone can acknowledge its records.`,
         )
@@ -224,14 +219,14 @@ function consume(
   if (!manualAck) pollAfterProcessing(state, partition, ctx)
 }
 
-/** Hands records to the application: the `forwardTo` node, or else the parent. */
+/** Hands records to the application: the `deliverTo` node, or else the parent. */
 function deliver(partition: string, records: readonly ConsumedRecord[], ctx: Ctx<Settings>): void {
-  const { forwardTo, manualAck } = ctx.options
+  const { deliverTo } = ctx.options
   const message = { type: 'records', partition, records } as const
   const parent = getParentAddress(ctx)
-  if (forwardTo !== undefined) {
-    ctx.send(forwardTo, message)
-    if (manualAck) ctx.after(resendInterval, 'resend', partition)
+  if (deliverTo !== undefined) {
+    ctx.send(deliverTo, message)
+    ctx.after(resendInterval, 'resend', partition)
   } else if (parent !== null) ctx.replyTo(parent, message)
 }
 
