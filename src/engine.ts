@@ -1,16 +1,7 @@
 // The engine's public exports, in layer order. Each protocol and system has its own entry point in
 // entries/.
 
-// Debugging failures: diff, explain, shrink
-// A `Parting` shows the events around the divergence of two runs; `scriptDifference` compares their
-// inputs.
-export {
-  type Difference,
-  differenceOf,
-  type Parting,
-  partingOf,
-  scriptDifference,
-} from './explore/diff.ts'
+// Debugging failures: explain, shrink
 export { type Explanation, explain } from './explore/explain/explain.ts'
 export { explanationText } from './explore/explain/explanation-text.ts'
 export type { PlanSize } from './explore/shrink/plan-size.ts'
@@ -150,11 +141,8 @@ export { eventually } from './simulator/checkers/eventually.ts'
 export { eventuallyAlways } from './simulator/checkers/eventually-always.ts'
 export { ednLinesOf } from './simulator/checkers/formats/edn-lines.ts'
 // Histories and their checkers
-// `formatOf` detects a history file's format.
 export {
-  formatOf,
   type HistoryFormat,
-  HistoryReader,
   type HistoryReaderOptions,
   readHistory,
 } from './simulator/checkers/formats/history-reader.ts'
@@ -218,9 +206,9 @@ export type {
 export { orderedSequential } from './simulator/checkers/ordered-sequential.ts'
 // A `Follower` is a predicate's incremental evaluator.
 export type { Follower, Predicate, StatesOf } from './simulator/checkers/predicate.ts'
-// An `Answer` is a predicate's result, and an `Ending` the data about a finished run.
+// A `CheckResult` is a predicate's result, and an `Ending` the data about a finished run.
 export {
-  type Answer,
+  type CheckResult,
   type ClockedNodeView,
   type DistributionVerdict,
   type Ending,
@@ -388,15 +376,20 @@ export type {
   Wait,
 } from './simulator/node/context.ts'
 export { cluster, later } from './simulator/node/define-node.ts'
-// `Outlook` is a workload generator's context.
-export type { HandlerTypes, NodeFactory, NodeSpec, Outlook } from './simulator/node/definition.ts'
+// `WorkloadContext` is a workload generator's context.
+export type {
+  HandlerTypes,
+  NodeFactory,
+  NodeSpec,
+  WorkloadContext,
+} from './simulator/node/definition.ts'
 // The arguments of `defineNode` and `defineProgram`.
 export type { NodeParts, ProgramParts } from './simulator/node/definition-fields.ts'
 export type { Delivery, Output, Send } from './simulator/node/effects.ts'
 export { hmac } from './simulator/node/hmac.ts'
 export type { ClockOptions } from './simulator/node/instance/clock.ts'
 // Detects which portions of a node's state have changed.
-export type { News } from './simulator/node/instance/dirty-tracker.ts'
+export type { DirtyTracker } from './simulator/node/instance/dirty-tracker.ts'
 export {
   type Hardware,
   type MachineHardware,
@@ -446,13 +439,12 @@ export {
   type Seed,
 } from './simulator/simulation/scenario/plan.ts'
 // `ScenarioParts` is the argument of `scenario`; `Variable` holds a scenario's parameters.
-export {
-  isScenario,
-  type MeasureOptions,
-  type Parameters,
-  type Scenario,
-  type ScenarioParts,
-  type Variable,
+export type {
+  MeasureOptions,
+  Parameters,
+  Scenario,
+  ScenarioParts,
+  Variable,
 } from './simulator/simulation/scenario/scenario.ts'
 // A pin fixes one timer's delay or one message's delivery, instead of a random choice.
 export type { TimerPin } from './simulator/simulation/scenario/timer-pins.ts'
@@ -475,13 +467,12 @@ export { decodeRecords, encodeRecord, type ReadRecords } from './simulator/stora
 export { chromeTrace } from './simulator/trace/exporters/chrome.ts'
 export { traceJsonLines } from './simulator/trace/exporters/json-lines.ts'
 export { mermaidDiagram } from './simulator/trace/exporters/mermaid.ts'
-export { shivizLog, shivizParser } from './simulator/trace/exporters/shiviz.ts'
-// The `Journal` is the ordered log of a run's events.
-export { type EventKind, Journal, type TraceEvent } from './simulator/trace/journal.ts'
+export { shivizLog } from './simulator/trace/exporters/shiviz.ts'
+export type { EventKind, TraceEvent } from './simulator/trace/journal.ts'
 // Model checking
 // A trace that reaches a target state.
 export type { Counterexample, Witness } from './verify/counterexample.ts'
-export { type OrderName, orderNames } from './verify/order/order-names.ts'
+export type { OrderName } from './verify/order/order-names.ts'
 export type { VerifyProgress } from './verify/progress.ts'
 export type { Reductions } from './verify/states/transition-system.ts'
 // A `Happening` is the event of one step.

@@ -37,7 +37,7 @@ const withArguments = (names: string, ...leading: unknown[]) =>
 /** For each function that takes options, the arguments before them. Node factories have none. */
 const leadingArguments = new Map([
   ...withArguments(`scenario exponential logNormal bimodal bursts replayMessage chaos races serviceFaults churn clockSkews clogs
-    crashes degradations diskFaults intrusions partitions pauses permanentFaults slowdowns upgrades HistoryReader
+    crashes degradations diskFaults intrusions partitions pauses permanentFaults slowdowns upgrades
     intactLogs orderedSequential casRegisterModel counterModel keyValueModel multiRegisterModel
     mutexModel queueModel registerModel casWorkload counterWorkload keyValueWorkload listAppendWorkload
     lockWorkload queueWorkload registerWorkload setWorkload flexible postgres redis breakIt findTheBug fillIn repair predict lab figure simulated

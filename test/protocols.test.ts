@@ -18,7 +18,7 @@ import {
   leadersHaveVotes,
   matchIndexIsTrue,
 } from '../src/protocols/raft/properties/leader-properties.ts'
-import type { Server as RaftServer } from '../src/protocols/raft/state.ts'
+import type { RaftServer } from '../src/protocols/raft/state.ts'
 import type { NodeDefinition, NodeSpec } from '../src/simulator/node/definition.ts'
 import type { Scenario } from '../src/simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../src/simulator/simulation/simulate.ts'

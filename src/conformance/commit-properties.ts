@@ -6,7 +6,7 @@
 
 import type { Decision } from '../problems/atomic-commit.ts'
 import type { History } from '../simulator/checkers/history.ts'
-import type { Answer, Property } from '../simulator/checkers/property.ts'
+import type { CheckResult, Property } from '../simulator/checkers/property.ts'
 import type { TraceMonitor } from '../simulator/checkers/trace-monitor.ts'
 import { traceProperty } from '../simulator/checkers/trace-property.ts'
 import { fromKeys, getOrCreate } from '../simulator/data/collections.ts'
@@ -49,7 +49,7 @@ function getTransaction(
 }
 
 /** Records an output, and returns whether it is well-formed and agrees with all earlier ones. */
-function recordOutput(outputs: RecordedOutputs, { node, value }: Output): Answer | null {
+function recordOutput(outputs: RecordedOutputs, { node, value }: Output): CheckResult | null {
   if (value.type !== 'prepared' && value.type !== 'decided') return null
   const { transaction, work, decision } = value
   const isNamed = typeof transaction === 'string' || typeof transaction === 'number'

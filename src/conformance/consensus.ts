@@ -1,5 +1,5 @@
 import type { ConsensusRequest, ConsensusResponse } from '../problems/consensus.ts'
-import type { Answer, Property } from '../simulator/checkers/property.ts'
+import type { CheckResult, Property } from '../simulator/checkers/property.ts'
 import { traceProperty } from '../simulator/checkers/trace-property.ts'
 import { equal } from '../simulator/data/equal.ts'
 import { formatValue } from '../simulator/data/format.ts'
@@ -225,7 +225,7 @@ function responsesMatchOutputs({ isPrefix = false } = {}): Property {
       if (type === 'decided') decided.add(value)
       return null
     },
-    atEnd(decided, { history }): Answer | null {
+    atEnd(decided, { history }): CheckResult | null {
       const completed = history.filter(({ outcome }) => outcome === 'ok')
       const [first] = completed
       if (isPrefix && decided.size === 0 && first !== undefined) {

@@ -3,7 +3,7 @@
 import { toLoggedCommand } from '../problems/replicated-log.ts'
 import type { LoggedCommand } from '../problems/sessions.ts'
 import type { History } from '../simulator/checkers/history.ts'
-import type { Answer, Property } from '../simulator/checkers/property.ts'
+import type { CheckResult, Property } from '../simulator/checkers/property.ts'
 import { traceProperty } from '../simulator/checkers/trace-property.ts'
 import { equal } from '../simulator/data/equal.ts'
 import { formatValue } from '../simulator/data/format.ts'
@@ -31,7 +31,7 @@ const createLog = (allowsGaps: boolean): ClaimedLog => ({
 })
 
 /** Adds an `applied` output to the log, unless it contradicts the earlier ones. */
-function recordApplied(log: ClaimedLog, { node, value }: Output): Answer | null {
+function recordApplied(log: ClaimedLog, { node, value }: Output): CheckResult | null {
   if (value.type !== 'applied') return null
   const { index } = value
   if (typeof index !== 'number' || !Number.isInteger(index) || index < 1 || !('entry' in value))
@@ -87,7 +87,7 @@ export function responsesMatchLog(allowsGaps: boolean): Property {
   })
 }
 
-function compareWithHistory(log: ClaimedLog, history: History<ListOperation>): Answer | null {
+function compareWithHistory(log: ClaimedLog, history: History<ListOperation>): CheckResult | null {
   const submitted = new Set(history.flatMap(({ input }) => ('value' in input ? input.value : [])))
   // A retried command may be logged again, but takes effect only at its first index.
   const applied = new Set<unknown>()
@@ -118,7 +118,7 @@ export function snapshotsMatchLog(allowsGaps: boolean): Property {
   })
 }
 
-function compareWithSnapshot(log: ClaimedLog, { node, value }: Output): Answer | null {
+function compareWithSnapshot(log: ClaimedLog, { node, value }: Output): CheckResult | null {
   const { index, state } = value
   const list = isObject(state) && !Array.isArray(state) && ((state as AnyRecord)[''] ?? [])
   if (typeof index !== 'number' || !Array.isArray(list))

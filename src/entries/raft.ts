@@ -55,5 +55,5 @@ export {
 } from '../protocols/raft/properties/properties.ts'
 export type { RaftState } from '../protocols/raft/properties/server-view.ts'
 export { raft } from '../protocols/raft/raft.ts'
-export type { Server as RaftServer } from '../protocols/raft/state.ts'
+export type { RaftServer } from '../protocols/raft/state.ts'
 export { raftSwarmTest } from '../swarm-tests/raft.ts'

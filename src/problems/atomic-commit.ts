@@ -2,7 +2,7 @@
 // protocol is checked against.
 
 import {
-  type Answer,
+  type CheckResult,
   createMemoryProperty,
   type NodeView,
   type Property,
@@ -122,14 +122,14 @@ export function readSteps(
 
 /**
  * Creates a safety property that checks each new step. Its memory is a history variable: plain data
- * about the run so far, which the nodes never see. `check` returns an `Answer` (`true`, or a
+ * about the run so far, which the nodes never see. `check` returns a `CheckResult` (`true`, or a
  * violation message), or `null` if the step could not have violated the property.
  */
 function alwaysByStep<Memory extends object>(
   name: string,
   processes: readonly CommitProcess[],
   createMemory: () => Memory,
-  check: (memory: Memory, step: CommitStep, nodeId: NodeId) => Answer | null,
+  check: (memory: Memory, step: CommitStep, nodeId: NodeId) => CheckResult | null,
 ): Property {
   const kinds = processes.map(({ kind }) => kind)
   return createMemoryProperty(name, kinds, {
@@ -137,7 +137,7 @@ function alwaysByStep<Memory extends object>(
     observer:
       () =>
       ({ seen, of: memory }, _state, node) => {
-        let result: Answer | null = null
+        let result: CheckResult | null = null
         for (const step of readSteps(processes, node, seen)) {
           result = check(memory, step, node.id) ?? result
           if (result !== null && result !== true) return result

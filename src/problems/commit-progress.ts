@@ -2,7 +2,7 @@
 
 import { createHealthCheck } from '../simulator/checkers/healthy-nodes.ts'
 import {
-  type Answer,
+  type CheckResult,
   type NodeView,
   type Property,
   type Rule,
@@ -168,7 +168,7 @@ function createUnblockedCheck(
   processes: readonly CommitProcess[],
   nodes: WatchedNodes,
   onlyIfAllAreUp: boolean,
-): () => Answer {
+): () => CheckResult {
   const members = nodes.filter(({ kind }) => processes.some((process) => process.kind === kind))
   return () => {
     if (onlyIfAllAreUp && nodes.some(({ up }) => !up)) return true

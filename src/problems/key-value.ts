@@ -1,7 +1,7 @@
 // The key-value store problem: versioned values, the client messages, and a durability property.
 
 import {
-  type Answer,
+  type CheckResult,
   createMemoryProperty,
   type Property,
   type WatchedNodes,
@@ -119,10 +119,10 @@ export function noAcknowledgedWriteLost<StoreState, DirectoryState>({
       return `the write ${version.counter}.${version.writer} of ${key} was acknowledged, but none of its replicas (${holders.join(', ')}) has it`
     }
   }
-  // Checks every acknowledged write. The `Answer` is `true` or a violation message.
+  // Checks every acknowledged write. The `CheckResult` is `true` or a violation message.
   const createFullCheck = (nodes: WatchedNodes) => {
     const checkWrite = createLossCheck(nodes)
-    return ({ latest }: WriteHistory): Answer => {
+    return ({ latest }: WriteHistory): CheckResult => {
       for (const [key, version] of Object.entries(latest)) {
         const message = checkWrite(key, version)
         if (message !== null) return message

@@ -1,5 +1,5 @@
 import {
-  type Answer,
+  type CheckResult,
   type Ending,
   type Property,
   toViolationMessage,
@@ -18,7 +18,7 @@ import type { NodeKind } from '../simulator/node/context.ts'
  */
 export function createRecoveryProperty(
   name: string,
-  onHealed: (nodes: WatchedNodes, healedAt: Micros) => (ending: Ending) => Answer | null,
+  onHealed: (nodes: WatchedNodes, healedAt: Micros) => (ending: Ending) => CheckResult | null,
   kinds: readonly NodeKind<unknown>[] = [],
 ): Property {
   const kindNames = kinds.map(({ kind }) => kind)

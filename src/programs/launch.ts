@@ -5,7 +5,7 @@ import { UsageError } from '../simulator/kernel/errors.ts'
 import type { Random } from '../simulator/kernel/random.ts'
 import { type Micros, ms } from '../simulator/kernel/time.ts'
 import type { NodeId } from '../simulator/node/context.ts'
-import type { Outlook } from '../simulator/node/definition.ts'
+import type { WorkloadContext } from '../simulator/node/definition.ts'
 import * as is from '../simulator/options/checks.ts'
 import type { CreateFakeCaller } from './fakes/boundary.ts'
 import { createReplacementError } from './fakes/errors.ts'
@@ -70,7 +70,7 @@ export interface ProgramOptions<State extends object = Record<string, unknown>> 
    * Generates the workload that `operations()` of `lightcone/probe` returns. The shrinker removes
    * operations one by one.
    */
-  readonly operations?: (random: Random, workload: Outlook) => readonly unknown[]
+  readonly operations?: (random: Random, workload: WorkloadContext) => readonly unknown[]
   /**
    * Restarts the program this many µs after it exits, like a supervisor. Its crashes then no longer
    * fail the run.

@@ -12,7 +12,7 @@ import { followersKeepEntries } from '../protocols/raft/properties/follower-prop
 import { raftInvariants, readsAreConfirmed } from '../protocols/raft/properties/invariants.ts'
 import { everyServerCatchesUp, leaderIsElected } from '../protocols/raft/properties/properties.ts'
 import { raft } from '../protocols/raft/raft.ts'
-import type { Server as RaftServer } from '../protocols/raft/state.ts'
+import type { RaftServer } from '../protocols/raft/state.ts'
 import { linearizable } from '../simulator/checkers/linearizable.ts'
 import { keyValue as keyValueModel } from '../simulator/checkers/models/key-value.ts'
 import { sometimes } from '../simulator/checkers/sometimes.ts'

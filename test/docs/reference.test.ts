@@ -80,7 +80,7 @@ describe('the API reference', { tags: 'slow', timeout: 120_000 }, () => {
 
   it('lists a name that no guide uses after the types', () => {
     const headings = read('debugging.md').match(/^##.*/gm)
-    const listed = ['### shrink', '## Types', '## Names that no guide uses', '### partingOf']
+    const listed = ['### shrink', '## Types', '## Names that no guide uses', '### shivizLog']
     expect(headings.filter((heading) => listed.includes(heading))).toEqual(listed)
   })
 

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { consistentHashingBugs, isScenario, type Scenario, simulate } from '../../src/lightcone.ts'
+import { consistentHashingBugs, type Scenario, simulate } from '../../src/lightcone.ts'
+import { isScenario } from '../../src/simulator/simulation/scenario/scenario.ts'
 import { cases } from '../cases.ts'
 import { correctTwin } from './correct-twin.ts'
 

@@ -22,6 +22,7 @@ export function reportApi(packageFolder: string): ApiReport {
     declarations.some(
       (declaration) =>
         declaration.getSourceFile().fileName.startsWith(join(packageFolder, 'dist')) &&
+        !ts.getJSDocTags(declaration).some(({ tagName }) => tagName.text === 'internal') &&
         (ts.getCombinedModifierFlags(declaration) &
           ts.ModifierFlags.NonPublicAccessibilityModifier) ===
           0,

@@ -1,7 +1,7 @@
 import type { RegisterInput } from '../../simulator/checkers/models/register.ts'
 import type { Random } from '../../simulator/kernel/random.ts'
 import type { Context, NodeId } from '../../simulator/node/context.ts'
-import type { Outlook } from '../../simulator/node/definition.ts'
+import type { WorkloadContext } from '../../simulator/node/definition.ts'
 import type { NodeParts } from '../../simulator/node/definition-fields.ts'
 import type { ClientProgress } from './client-progress.ts'
 import { registerWorkload } from './mixes.ts'
@@ -44,7 +44,7 @@ export function registerClient<Options extends RegisterClientOptions>(
   operations: (
     options: Options,
     random: Random,
-    outlook: Outlook,
+    outlook: WorkloadContext,
   ) => PlannedOperation<RegisterInput>[]
   boot(state: RegisterClient, ctx: Context<never, Options, 'next', never>): void
   timeout: { next(state: RegisterClient, ctx: Context<never, Options, 'next', never>): void }

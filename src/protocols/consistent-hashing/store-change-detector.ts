@@ -1,4 +1,4 @@
-import type { News } from '../../simulator/node/instance/dirty-tracker.ts'
+import type { DirtyTracker } from '../../simulator/node/instance/dirty-tracker.ts'
 import type { MembershipService } from './membership-service.ts'
 import type { StoreNode } from './store-state.ts'
 
@@ -13,7 +13,7 @@ export const dirtyBits = { view: 1, acknowledgements: 2 }
  * Detects changes to the fields of a store node or the membership service that safety properties
  * read, so that most events need no check.
  */
-export function createStoreChangeDetector(): News {
+export function createStoreChangeDetector(): DirtyTracker {
   let viewNumber = -1
   let isViewComplete = false
   let lastIncarnation = -1

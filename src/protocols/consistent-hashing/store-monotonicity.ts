@@ -6,7 +6,7 @@ import {
   withChangeTracking,
 } from '../../simulator/checkers/changes/change-tracking.ts'
 import {
-  type Answer,
+  type CheckResult,
   filterByKind,
   type Monitor,
   type NodeView,
@@ -34,7 +34,7 @@ function checkProgress(
   { incarnation, view, cells }: Progress,
   { state: { id, settings } }: NodeView<StoreNode>,
   keys: readonly string[] = Object.keys(before.cells),
-): Answer {
+): CheckResult {
   if (incarnation !== before.incarnation || before.view === null) return true
   if (view === null || isNewer(before.view, view))
     return `${id} was in view ${before.view.number}, and is in view ${view?.number ?? 'none'}`

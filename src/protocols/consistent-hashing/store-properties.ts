@@ -8,7 +8,7 @@ import { type EventuallyOptions, eventually } from '../../simulator/checkers/eve
 import { withHealthCheck } from '../../simulator/checkers/healthy-nodes.ts'
 import { linearizable } from '../../simulator/checkers/linearizable.ts'
 import { register } from '../../simulator/checkers/models/register.ts'
-import type { Answer, Property } from '../../simulator/checkers/property.ts'
+import type { CheckResult, Property } from '../../simulator/checkers/property.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { getField } from '../../simulator/data/kind.ts'
 import { type MembershipService, membershipService } from './membership-service.ts'
@@ -43,7 +43,7 @@ function memoize<Subject extends object, Result>(compute: (subject: Subject) => 
 function createViewProperty<Memory extends object>(
   name: string,
   createMemory: () => Memory,
-  check: (memory: Memory, node: StoreNode, view: View) => Answer,
+  check: (memory: Memory, node: StoreNode, view: View) => CheckResult,
 ): Property {
   const observe = (monitorState: Memory, node: StoreNode) =>
     node.view === null || check(monitorState, node, node.view)

@@ -1,7 +1,7 @@
 // The history of accepted proposals that the Paxos properties keep, and the check of P2c on it. A
-// check returns an `Answer`: `true`, or a violation message.
+// check returns a `CheckResult`: `true`, or a violation message.
 
-import type { Answer, WatchedNodes } from '../../simulator/checkers/property.ts'
+import type { CheckResult, WatchedNodes } from '../../simulator/checkers/property.ts'
 import { fingerprint } from '../../simulator/data/fingerprint.ts'
 import { formatValue } from '../../simulator/data/format.ts'
 import { type Deciders, hasQuorumWithout } from './acceptor-quorums.ts'
@@ -37,7 +37,7 @@ export function checkAcceptedProposal(
   acceptorIndex: number,
   nodes: WatchedNodes,
   acceptors: Deciders,
-): Answer | null {
+): CheckResult | null {
   const acceptorHistory = (accepted[acceptorIndex] ??= [])
   if (
     acceptorHistory.length > 0 &&
@@ -68,7 +68,7 @@ function checkProposedValue(
   earlier: readonly LastAccepted[],
   nodes: WatchedNodes,
   acceptors: Deciders,
-): Answer {
+): CheckResult {
   const canExclude = (excluded: readonly LastAccepted[]) =>
     hasQuorumWithout(
       nodes,

@@ -10,13 +10,13 @@
 import type { NodeId } from '../../simulator/node/context.ts'
 import type { Ctx } from './context.ts'
 import { lastIndex } from './log.ts'
-import { findProgress, type Progress, type Server } from './state.ts'
+import { findProgress, type Progress, type RaftServer } from './state.ts'
 
 /**
  * Whether the server is a leader that has to keep its log and snapshot for a follower.
  * `catchUpIndex` is set while it does: the index that the follower has to reach.
  */
-export function isCompactionPaused({ role }: Server): boolean {
+export function isCompactionPaused({ role }: RaftServer): boolean {
   return (
     role.type === 'leader' && role.progress.some(({ catchUpIndex }) => catchUpIndex !== undefined)
   )
@@ -27,7 +27,7 @@ export function isCompactionPaused({ role }: Server): boolean {
  * answered a chunk of the snapshot that ends at `snapshotIndex`.
  */
 export function trackSnapshotTransfer(
-  server: Server,
+  server: RaftServer,
   progress: Progress,
   snapshotIndex: number,
   ctx: Ctx,
@@ -44,7 +44,7 @@ export function trackSnapshotTransfer(
  * Called after any response. Resumes compaction once a new snapshot would no longer discard entries
  * that the follower needs.
  */
-export function trackCatchUp(server: Server, progress: Progress, ctx: Ctx): void {
+export function trackCatchUp(server: RaftServer, progress: Progress, ctx: Ctx): void {
   const { catchUpIndex, matchIndex, nextIndex } = progress
   if (catchUpIndex === undefined) return
   if (matchIndex >= catchUpIndex && nextIndex > server.lastApplied) {
@@ -54,7 +54,7 @@ export function trackCatchUp(server: Server, progress: Progress, ctx: Ctx): void
 }
 
 /** The follower has stopped responding, so compaction resumes. */
-export function handleCatchUpTimeout({ role }: Server, _ctx: Ctx, follower: NodeId): void {
+export function handleCatchUpTimeout({ role }: RaftServer, _ctx: Ctx, follower: NodeId): void {
   const progress = role.type === 'leader' ? findProgress(role, follower) : undefined
   if (progress !== undefined) delete progress.catchUpIndex
 }

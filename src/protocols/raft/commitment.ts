@@ -25,13 +25,13 @@ import { advanceMembershipChange } from './membership/membership.ts'
 import { advanceLeadershipTransfer } from './membership/transfer.ts'
 import { serveReads } from './reads.ts'
 import { rules as defaultRules } from './rules.ts'
-import type { Leader, Server, Snapshot } from './state.ts'
+import type { Leader, RaftServer, Snapshot } from './state.ts'
 
 /**
  * Leaders (Figure 2): commits the entries that a majority has, then advances any waiting membership
  * change, read or leadership transfer.
  */
-export function advanceCommitIndex(server: Server, leader: Leader, ctx: Ctx): void {
+export function advanceCommitIndex(server: RaftServer, leader: Leader, ctx: Ctx): void {
   // The precheck assumes majorities, which a variant's rule may not need.
   const isRuleReplaced = ctx.options.rules.commitIndex !== defaultRules.commitIndex
   do {
@@ -50,7 +50,7 @@ export function advanceCommitIndex(server: Server, leader: Leader, ctx: Ctx): vo
  * A cheap precheck: whether enough servers, including the leader, have entries beyond
  * `commitIndex`.
  */
-function mayCommit(server: Server, { progress }: Leader): boolean {
+function mayCommit(server: RaftServer, { progress }: Leader): boolean {
   const { commitIndex } = server
   if (commitIndex >= lastIndex(server)) return false
   let count = 1
@@ -65,7 +65,7 @@ export interface MembershipAwareMachine<State = unknown> extends StateMachine<St
 }
 
 /** All servers (Figure 2): apply up to commitIndex. */
-export function applyCommitted(server: Server, ctx: Ctx): void {
+export function applyCommitted(server: RaftServer, ctx: Ctx): void {
   const { machine, rules, snapshotThreshold, snapshotGrowth } = ctx.options
   while (server.lastApplied < server.commitIndex) {
     const index = ++server.lastApplied
@@ -88,7 +88,7 @@ export function applyCommitted(server: Server, ctx: Ctx): void {
 }
 
 /** Sends the entry's result (`applied`) to the client that is waiting for it, if there is one. */
-function respondToClient({ role }: Server, index: number, applied: Applied, ctx: Ctx): void {
+function respondToClient({ role }: RaftServer, index: number, applied: Applied, ctx: Ctx): void {
   if (role.type !== 'leader' || role.waiting[0]?.index !== index) return
   ctx.replyTo(role.waiting.shift()!.caller, applied)
 }
@@ -97,7 +97,7 @@ function respondToClient({ role }: Server, index: number, applied: Applied, ctx:
 // the client sessions.
 
 /** Replaces the applied entries with a snapshot of the state machine (§7). */
-function takeSnapshot(server: Server, ctx: Ctx): void {
+function takeSnapshot(server: RaftServer, ctx: Ctx): void {
   const { lastApplied } = server
   ctx.note('a snapshot is taken')
   compact(server, {
@@ -114,7 +114,7 @@ function takeSnapshot(server: Server, ctx: Ctx): void {
  * through InstallSnapshot.
  */
 export function seedInitialSnapshot(
-  server: Server,
+  server: RaftServer,
   members: readonly NodeId[],
   machine: unknown,
 ): void {

@@ -4,7 +4,7 @@ import type { Context } from '../../simulator/node/context.ts'
 import type { NodeParts } from '../../simulator/node/definition-fields.ts'
 import type { Message } from './messages.ts'
 import type { Settings } from './options.ts'
-import type { Server } from './state.ts'
+import type { RaftServer } from './state.ts'
 
 /**
  * The timers of a Raft server. `transfer` limits a leadership transfer. `change` and `catchUp`
@@ -22,7 +22,7 @@ export type TimeoutName =
 export type Ctx = Context<Message, Settings, TimeoutName>
 
 /** The handlers of some message types, to be spread into the node's `on`. */
-export type Handlers = NodeParts<Server, Message, Settings, TimeoutName, never>['on']
+export type Handlers = NodeParts<RaftServer, Message, Settings, TimeoutName, never>['on']
 
 /** Returns 0 if no enabled option needs a clock, so that the model checker then needs none. */
 export function readClock(ctx: Ctx): Micros {

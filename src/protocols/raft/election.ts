@@ -26,10 +26,10 @@ import {
   resetElectionTimer,
 } from './roles.ts'
 import { broadcastEntries, createProgress } from './sending.ts'
-import { findProgress, type Progress, type Server } from './state.ts'
+import { findProgress, type Progress, type RaftServer } from './state.ts'
 
 /** The election timeout elapsed with no message from a leader (§5.2). */
-export function handleElectionTimeout(server: Server, ctx: Ctx): void {
+export function handleElectionTimeout(server: RaftServer, ctx: Ctx): void {
   if (server.role.type === 'leader') return
   // A removed server gets no more messages, so it must stop redirecting clients to its old leader.
   if (server.role.type === 'follower') server.role.leader = null
@@ -48,7 +48,7 @@ export function handleElectionTimeout(server: Server, ctx: Ctx): void {
  * committed, because it could be the only one whose log is up-to-date enough to win (dissertation
  * §4.2.2).
  */
-function mayCampaign(server: Server, self: NodeId): boolean {
+function mayCampaign(server: RaftServer, self: NodeId): boolean {
   const { configurationIndex, commitIndex } = server
   if (isVoter(getCurrentConfiguration(server), self)) return true
   if (configurationIndex <= commitIndex) return false
@@ -59,7 +59,7 @@ function mayCampaign(server: Server, self: NodeId): boolean {
  * Polls the other servers before raising the term (dissertation §9.6). Repeats after an election
  * timeout if no majority agrees.
  */
-function startPreVote(server: Server, ctx: Ctx): void {
+function startPreVote(server: RaftServer, ctx: Ctx): void {
   server.role = { type: 'preCandidate', votes: [] }
   resetElectionTimer(ctx)
   const others = listOtherServers(server, ctx)
@@ -71,7 +71,7 @@ function startPreVote(server: Server, ctx: Ctx): void {
   countPreVote(server, ctx.self, ctx)
 }
 
-export function handlePreVote(server: Server, message: Messages['preVote'], ctx: Ctx): void {
+export function handlePreVote(server: RaftServer, message: Messages['preVote'], ctx: Ctx): void {
   const { rules } = ctx.options
   const voteGranted = !hasRecentLeader(server, ctx) && rules.isUpToDate(message, getLogEnd(server))
   if (!voteGranted) ctx.note('a pre-vote is refused')
@@ -83,7 +83,7 @@ export function handlePreVote(server: Server, message: Messages['preVote'], ctx:
   })
 }
 
-export function countPreVote(server: Server, from: string, ctx: Ctx): void {
+export function countPreVote(server: RaftServer, from: string, ctx: Ctx): void {
   const { rules } = ctx.options
   if (server.role.type !== 'preCandidate') return
   rules.countVote(server.role.votes, from)
@@ -95,7 +95,7 @@ export function countPreVote(server: Server, from: string, ctx: Ctx): void {
  * Candidates (Figure 2): increment currentTerm, vote for self, reset the election timer, send
  * RequestVote to all others.
  */
-function startElection(server: Server, isTransfer: boolean, ctx: Ctx): void {
+function startElection(server: RaftServer, isTransfer: boolean, ctx: Ctx): void {
   enterTerm(server, server.currentTerm + 1)
   castVote(server, ctx.self, isTransfer, ctx)
   resetElectionTimer(ctx)
@@ -109,7 +109,7 @@ function startElection(server: Server, isTransfer: boolean, ctx: Ctx): void {
 
 /** RequestVote RPC, receiver implementation (Figure 2). */
 export function handleRequestVote(
-  server: Server,
+  server: RaftServer,
   message: Messages['requestVote'],
   ctx: Ctx,
 ): void {
@@ -137,7 +137,7 @@ export function handleRequestVote(
   ctx.reply({ type: 'requestVoteResponse', term: server.currentTerm, voteGranted })
 }
 
-function castVote(server: Server, candidate: NodeId, isTransfer: boolean, ctx: Ctx): void {
+function castVote(server: RaftServer, candidate: NodeId, isTransfer: boolean, ctx: Ctx): void {
   const leaseLeft = getConflictingLease(server, candidate, isTransfer, ctx)
   // Recorded for the property `noVoteDuringLease`. This happens only under a planted bug.
   if (leaseLeft > 0) server.leaseLeftAtVote = leaseLeft
@@ -150,7 +150,7 @@ function castVote(server: Server, candidate: NodeId, isTransfer: boolean, ctx: C
  * of this term, cannot elect a new leader.
  */
 function getConflictingLease(
-  server: Server,
+  server: RaftServer,
   candidate: NodeId,
   isTransfer: boolean,
   ctx: Ctx,
@@ -160,7 +160,7 @@ function getConflictingLease(
   return isTransfer || hasWon || votedFor === candidate ? 0 : getRemainingLease(server, ctx)
 }
 
-export function countVote(server: Server, from: string, ctx: Ctx): void {
+export function countVote(server: RaftServer, from: string, ctx: Ctx): void {
   const { rules } = ctx.options
   if (server.role.type !== 'candidate') return
   rules.countVote(server.role.votes, from)
@@ -171,7 +171,7 @@ export function countVote(server: Server, from: string, ctx: Ctx): void {
  * Leaders (Figure 2): upon election, send AppendEntries to each server, here with the term's no-op
  * (§8).
  */
-function becomeLeader(server: Server, ctx: Ctx): void {
+function becomeLeader(server: RaftServer, ctx: Ctx): void {
   const { electionTimeout, checkQuorum } = ctx.options
   const nextIndex = lastIndex(server) + 1
   const progress: Progress[] = []
@@ -199,7 +199,7 @@ function becomeLeader(server: Server, ctx: Ctx): void {
 }
 
 /** A leader steps down if no majority has responded for an election timeout (dissertation §6.2). */
-export function handleCheckQuorumTimeout(server: Server, ctx: Ctx): void {
+export function handleCheckQuorumTimeout(server: RaftServer, ctx: Ctx): void {
   const { role } = server
   if (role.type !== 'leader') return
   const hasResponded = (id: NodeId) => id === ctx.self || findProgress(role, id)?.isActive === true
@@ -212,12 +212,12 @@ export function handleCheckQuorumTimeout(server: Server, ctx: Ctx): void {
 }
 
 /** A leadership transfer: starts an election at once, without a pre-vote (dissertation §3.10). */
-export function handleTimeoutNow(server: Server, ctx: Ctx): void {
+export function handleTimeoutNow(server: RaftServer, ctx: Ctx): void {
   if (server.role.type === 'leader') return
   if (!isVoter(getCurrentConfiguration(server), ctx.self)) return
   startElection(server, true, ctx)
 }
 
-function listOtherServers(server: Server, ctx: Ctx): string[] {
+function listOtherServers(server: RaftServer, ctx: Ctx): string[] {
   return without(listServers(getCurrentConfiguration(server)), ctx.self)
 }

@@ -10,11 +10,11 @@ import { clearRefusal } from './membership/lost-log.ts'
 import type { Messages } from './messages.ts'
 import { recordLeaderContact } from './roles.ts'
 import { recordResponse, sendEntries } from './sending.ts'
-import type { Leader, Server, Snapshot } from './state.ts'
+import type { Leader, RaftServer, Snapshot } from './state.ts'
 
 /** InstallSnapshot RPC, receiver implementation (Figure 13). */
 export function handleInstallSnapshot(
-  server: Server,
+  server: RaftServer,
   message: Messages['installSnapshot'],
   ctx: Ctx,
 ): void {
@@ -52,7 +52,7 @@ export function handleInstallSnapshot(
 }
 
 /** Appends a chunk and returns the snapshot data so far, or `null` if the chunk is out of order. */
-function appendChunk(server: Server, message: Messages['installSnapshot']): string | null {
+function appendChunk(server: RaftServer, message: Messages['installSnapshot']): string | null {
   const { lastIncludedIndex, lastIncludedTerm, offset } = message
   const { incoming } = server
   const isSameSnapshot =
@@ -67,7 +67,7 @@ function appendChunk(server: Server, message: Messages['installSnapshot']): stri
   return data
 }
 
-function install(server: Server, snapshot: Snapshot, ctx: Ctx): void {
+function install(server: RaftServer, snapshot: Snapshot, ctx: Ctx): void {
   ctx.note('a snapshot is installed')
   // Retain the entries after the snapshot only if the log contains the snapshot's last entry.
   const isPrefix = termAt(server, snapshot.lastIndex) === snapshot.lastTerm
@@ -81,7 +81,7 @@ function install(server: Server, snapshot: Snapshot, ctx: Ctx): void {
 }
 
 export function handleInstallSnapshotResponse(
-  server: Server,
+  server: RaftServer,
   leader: Leader,
   message: Messages['installSnapshotResponse'],
   ctx: Ctx,

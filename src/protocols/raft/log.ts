@@ -3,9 +3,9 @@
 
 import type { Configuration } from './membership/configuration.ts'
 import type { Entry, LogEnd } from './messages.ts'
-import type { Server } from './state.ts'
+import type { RaftServer } from './state.ts'
 
-type Log = Pick<Server, 'log' | 'snapshot'>
+type Log = Pick<RaftServer, 'log' | 'snapshot'>
 
 /** A read-only view of a log. `snapshot` may be absent if the log was never compacted. */
 export interface LogView<LogEntry extends { readonly term: number } = { readonly term: number }> {
@@ -55,7 +55,7 @@ export function entriesFrom({ log, snapshot }: Log, index: number, count: number
   return from < log.length ? log.slice(from, from + count) : []
 }
 
-export function append(server: Server, entry: Entry): number {
+export function append(server: RaftServer, entry: Entry): number {
   server.log.push(entry)
   const index = lastIndex(server)
   if (entry.type === 'configuration') server.configurationIndex = index
@@ -63,14 +63,14 @@ export function append(server: Server, entry: Entry): number {
 }
 
 /** Deletes the entry at an index and all that follow it (§5.3). */
-export function deleteFrom(server: Server, index: number): void {
+export function deleteFrom(server: RaftServer, index: number): void {
   server.log.splice(index - server.snapshot.lastIndex - 1)
   if (server.configurationIndex >= index)
     server.configurationIndex = findLatestConfigurationIndex(server, index - 1)
 }
 
 /** Replaces all entries up to the snapshot's last by the snapshot (§7). */
-export function compact(server: Server, snapshot: Server['snapshot']): void {
+export function compact(server: RaftServer, snapshot: RaftServer['snapshot']): void {
   server.log.splice(0, snapshot.lastIndex - server.snapshot.lastIndex)
   server.snapshot = snapshot
 }
@@ -104,7 +104,7 @@ export function findLatestConfigurationIndex(server: Log, index: number): number
 
 /** The configuration that a server uses: the latest in its log, whether committed or not (§6). */
 export function getCurrentConfiguration(
-  server: Log & Pick<Server, 'configurationIndex'>,
+  server: Log & Pick<RaftServer, 'configurationIndex'>,
 ): Configuration {
   return configurationAt(server, server.configurationIndex)
 }

@@ -16,10 +16,10 @@ import { handleChangeTimeout, handleCommand, requestHandlers } from './requests.
 import { resetElectionTimer } from './roles.ts'
 import { rules } from './rules.ts'
 import { handleHeartbeatTimeout } from './sending.ts'
-import { emptySnapshot, type Server } from './state.ts'
+import { emptySnapshot, type RaftServer } from './state.ts'
 import { serverMessageHandlers } from './terms.ts'
 
-const definition = defineNode<Server, Message, Settings, TimeoutName>('raft', {
+const definition = defineNode<RaftServer, Message, Settings, TimeoutName>('raft', {
   initial: newServer,
   persistent: (settings) => settings.rules.persistent,
   // The fields that can grow long, whose writes are tracked entry by entry.
@@ -64,7 +64,7 @@ export const raft = withNamedRules(withParsedOptions(definition, resolveRaftOpti
 ])
 
 /** Starts as a follower, from what is on stable storage (§5.2). */
-function boot(server: Server, ctx: Ctx): void {
+function boot(server: RaftServer, ctx: Ctx): void {
   const { snapshot } = server
   // Only on the first start: after a restart, `ctx.nodes` may name other servers.
   if (snapshot.configuration.voters.length === 0)
@@ -79,7 +79,7 @@ function boot(server: Server, ctx: Ctx): void {
   resetElectionTimer(ctx)
 }
 
-export function newServer({ members, quorums, machine }: Settings): Server {
+export function newServer({ members, quorums, machine }: Settings): RaftServer {
   const configuration = quorums
     ? createQuorumConfiguration(quorums)
     : createConfiguration(members ?? [])

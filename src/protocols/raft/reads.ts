@@ -5,13 +5,13 @@ import type { Micros } from '../../simulator/kernel/time.ts'
 import { type Ctx, readClock } from './context.ts'
 import { getCurrentConfiguration } from './log.ts'
 import { majoritySatisfies } from './membership/configuration.ts'
-import { findProgress, type Leader, type Server } from './state.ts'
+import { findProgress, type Leader, type RaftServer } from './state.ts'
 
 /**
  * Serves pending reads in order, once leadership is confirmed or leased and their `readIndex` is
  * applied.
  */
-export function serveReads(server: Server, leader: Leader, ctx: Ctx): void {
+export function serveReads(server: RaftServer, leader: Leader, ctx: Ctx): void {
   const { machine, rules, reads } = ctx.options
   if (leader.reads.length === 0) return
   const isLeased = reads === 'lease' && hasLease(server, leader, ctx, readClock(ctx))
@@ -36,7 +36,7 @@ export function serveReads(server: Server, leader: Leader, ctx: Ctx): void {
  * (dissertation §6.4.1).
  */
 export function hasLease(
-  server: Server,
+  server: RaftServer,
   leader: Leader,
   ctx: Pick<Ctx, 'self' | 'options'>,
   now: Micros,

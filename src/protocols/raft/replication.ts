@@ -18,11 +18,11 @@ import type { AppendEntriesFailure, Entry, Messages } from './messages.ts'
 import { serveReads } from './reads.ts'
 import { recordLeaderContact } from './roles.ts'
 import { recordResponse, sendEntries } from './sending.ts'
-import type { Leader, Server } from './state.ts'
+import type { Leader, RaftServer } from './state.ts'
 
 /** AppendEntries RPC, receiver implementation (Figure 2). */
 export function handleAppendEntries(
-  server: Server,
+  server: RaftServer,
   message: Messages['appendEntries'],
   ctx: Ctx,
 ): void {
@@ -53,7 +53,7 @@ export function handleAppendEntries(
 type Conflict = Pick<AppendEntriesFailure, 'conflictTerm' | 'conflictIndex'>
 
 function refuse(
-  { currentTerm }: Server,
+  { currentTerm }: RaftServer,
   { prevLogIndex, round, sentAt }: Messages['appendEntries'],
   { conflictTerm, conflictIndex }: Conflict,
   ctx: Ctx,
@@ -74,7 +74,7 @@ function refuse(
  * Appends an entry unless it is already present. A conflicting entry is deleted first, with all
  * that follow it (§5.3).
  */
-function storeEntry(server: Server, index: number, entry: Entry, ctx: Ctx): void {
+function storeEntry(server: RaftServer, index: number, entry: Entry, ctx: Ctx): void {
   if (index <= server.snapshot.lastIndex) return
   const existing = entryAt(server, index)
   if (existing?.term === entry.term) return
@@ -89,7 +89,7 @@ function storeEntry(server: Server, index: number, entry: Entry, ctx: Ctx): void
  * Computes the hint that lets the leader back up a term at a time instead of an entry at a time
  * (§5.3).
  */
-function findConflict(server: Server, prevLogIndex: number): Conflict {
+function findConflict(server: RaftServer, prevLogIndex: number): Conflict {
   const conflictTerm = termAt(server, prevLogIndex)
   return conflictTerm === undefined
     ? { conflictTerm: null, conflictIndex: lastIndex(server) + 1 }
@@ -97,7 +97,7 @@ function findConflict(server: Server, prevLogIndex: number): Conflict {
 }
 
 export function handleAppendEntriesResponse(
-  server: Server,
+  server: RaftServer,
   leader: Leader,
   message: Messages['appendEntriesResponse'],
   ctx: Ctx,
@@ -128,7 +128,7 @@ export function handleAppendEntriesResponse(
 
 /** Returns the `nextIndex` to try after a rejection, skipping the whole conflicting term. */
 function backUpNextIndex(
-  server: Server,
+  server: RaftServer,
   { conflictTerm, conflictIndex, prevLogIndex }: AppendEntriesFailure,
 ): number {
   if (conflictTerm === null) return conflictIndex

@@ -12,13 +12,13 @@ import { beginChange, checkPendingChange } from './membership/membership.ts'
 import { type Entry, noVote } from './messages.ts'
 import { hasLease } from './reads.ts'
 import { appendAndSend, broadcastEntries } from './sending.ts'
-import type { Leader, Server } from './state.ts'
+import type { Leader, RaftServer } from './state.ts'
 
 /**
  * Appends a client's command or session registration. The client gets a response when it is applied
  * (§5.3).
  */
-export function handleCommand(server: Server, message: WriteRequest, ctx: Ctx): void {
+export function handleCommand(server: RaftServer, message: WriteRequest, ctx: Ctx): void {
   const leader = getLeaderOrRedirect(server, ctx)
   if (leader === null) return
   leader.waiting.push({ index: lastIndex(server) + 1, caller: ctx.caller })
@@ -109,7 +109,7 @@ function isServer(node: NodeId, ctx: Ctx): boolean {
   return (ctx as Ctx & SameKindCheck).isDeclaredWithSameKind(node)
 }
 
-export function handleChangeTimeout(server: Server, ctx: Ctx): void {
+export function handleChangeTimeout(server: RaftServer, ctx: Ctx): void {
   const { role } = server
   if (role.type !== 'leader') return
   checkPendingChange(server, role, ctx)
@@ -128,7 +128,7 @@ function isSuperseded({ node, call }: Caller, { change }: Leader): boolean {
  * Returns the leader state. If the server is not the leader or is transferring leadership, replies
  * `notLeader` and returns `null`.
  */
-function getLeaderOrRedirect({ role }: Server, ctx: Ctx): Leader | null {
+function getLeaderOrRedirect({ role }: RaftServer, ctx: Ctx): Leader | null {
   if (role.type === 'leader' && role.transfer === null) return role
   ctx.reply({ type: 'notLeader', leader: role.type === 'follower' ? role.leader : null })
   return null

@@ -4,7 +4,7 @@
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { type Ctx, readClock } from './context.ts'
 import { noTakeover } from './messages.ts'
-import type { Leader, Server } from './state.ts'
+import type { Leader, RaftServer } from './state.ts'
 
 /** Restarts the election timer with a random timeout, to avoid split votes (§5.2). */
 export function resetElectionTimer(ctx: Ctx): void {
@@ -12,7 +12,7 @@ export function resetElectionTimer(ctx: Ctx): void {
 }
 
 /** All servers (Figure 2): convert to follower on a request or response with a higher term. */
-export function observeTerm(server: Server, term: number, ctx: Ctx): void {
+export function observeTerm(server: RaftServer, term: number, ctx: Ctx): void {
   if (term > server.currentTerm) becomeFollower(server, term, null, ctx)
 }
 
@@ -20,7 +20,7 @@ export function observeTerm(server: Server, term: number, ctx: Ctx): void {
  * Moves to a higher term, and clears the vote and the partly received snapshot (`incoming`) of the
  * old one.
  */
-export function enterTerm(server: Server, term: number): void {
+export function enterTerm(server: RaftServer, term: number): void {
   server.currentTerm = term
   server.votedFor = null
   // Two leaders may encode the same snapshot differently, so their chunks must not be mixed.
@@ -29,7 +29,7 @@ export function enterTerm(server: Server, term: number): void {
 
 /** Converts to follower. `leader` is `null` if it is unknown. */
 export function becomeFollower(
-  server: Server,
+  server: RaftServer,
   term: number,
   leader: string | null,
   ctx: Ctx,
@@ -42,7 +42,7 @@ export function becomeFollower(
 }
 
 /** Cancels the leader's timers, and redirects everyone who waits for it. */
-function stepDown(server: Server, leader: Leader, ctx: Ctx): void {
+function stepDown(server: RaftServer, leader: Leader, ctx: Ctx): void {
   const { waiting, reads, change, refusals = [], transfer } = leader
   ctx.note('a leader steps down')
   ctx.cancel('heartbeat')
@@ -61,7 +61,7 @@ function stepDown(server: Server, leader: Leader, ctx: Ctx): void {
  * Answers the transfer that deposed this server. It is refused if another than its target now
  * leads, because a target that cannot win would depose a leader on every retry.
  */
-export function finishHandover(server: Server, leader: string | null, ctx: Ctx): void {
+export function finishHandover(server: RaftServer, leader: string | null, ctx: Ctx): void {
   if (server.handover === undefined) return
   const { to, caller } = server.handover
   delete server.handover
@@ -71,7 +71,7 @@ export function finishHandover(server: Server, leader: string | null, ctx: Ctx):
 }
 
 /** Follows the sender as leader, and restarts the election timer. */
-export function recordLeaderContact(server: Server, term: number, ctx: Ctx): void {
+export function recordLeaderContact(server: RaftServer, term: number, ctx: Ctx): void {
   const { role } = server
   if (term > server.currentTerm || role.type !== 'follower' || role.leader !== ctx.from)
     becomeFollower(server, term, ctx.from, ctx)
@@ -84,7 +84,7 @@ export function recordLeaderContact(server: Server, term: number, ctx: Ctx): voi
  * Returns whether the server leads or has heard from a leader within the minimum election timeout
  * (dissertation §4.2.3).
  */
-export function hasRecentLeader({ role, heardFromLeaderAt }: Server, ctx: Ctx): boolean {
+export function hasRecentLeader({ role, heardFromLeaderAt }: RaftServer, ctx: Ctx): boolean {
   if (role.type === 'leader') return true
   return (
     heardFromLeaderAt !== null &&
@@ -97,7 +97,7 @@ export function hasRecentLeader({ role, heardFromLeaderAt }: Server, ctx: Ctx): 
  * without lease reads. Each message from a leader grants a lease, and a term change does not revoke
  * it.
  */
-export function getRemainingLease({ heardFromLeaderAt }: Server, ctx: Ctx): Micros {
+export function getRemainingLease({ heardFromLeaderAt }: RaftServer, ctx: Ctx): Micros {
   const { reads, electionTimeout } = ctx.options
   if (reads !== 'lease' || heardFromLeaderAt === null) return 0
   return Math.max(0, heardFromLeaderAt + electionTimeout[0] - readClock(ctx))

@@ -11,7 +11,13 @@ import {
   majoritySatisfies,
 } from './membership/configuration.ts'
 import { type AppendEntriesSuccess, type LogEnd, noRound } from './messages.ts'
-import { findProgress, type Leader, type PendingRead, type Progress, type Server } from './state.ts'
+import {
+  findProgress,
+  type Leader,
+  type PendingRead,
+  type Progress,
+  type RaftServer,
+} from './state.ts'
 
 /**
  * The rules that Raft's safety depends on. Each is separate so that a planted (deliberate) bug can
@@ -20,7 +26,8 @@ import { findProgress, type Leader, type PendingRead, type Progress, type Server
  */
 export const rules = {
   /** The fields persisted before a server responds (Figure 2). */
-  persistent: ['currentTerm', 'votedFor', 'log', 'snapshot'] as readonly (keyof Server & string)[],
+  persistent: ['currentTerm', 'votedFor', 'log', 'snapshot'] as readonly (keyof RaftServer &
+    string)[],
 
   /** Whether a candidate's log is at least as up-to-date as the voter's (§5.4.1). */
   isUpToDate(candidate: LogEnd, voter: LogEnd): boolean {
@@ -72,7 +79,7 @@ export const rules = {
    * How far the log is committed: replicated on a majority, up to an entry of the leader's own term
    * (§5.4.2).
    */
-  commitIndex(server: Server, leader: Leader, self: NodeId): number {
+  commitIndex(server: RaftServer, leader: Leader, self: NodeId): number {
     const replicated = findReplicatedIndex(server, leader, self)
     const isCurrentTerm =
       replicated > server.commitIndex && termAt(server, replicated) === server.currentTerm
@@ -83,7 +90,7 @@ export const rules = {
    * A leader may change the membership only after committing an entry of its own term (Ongaro,
    * raft-dev, 10 July 2015).
    */
-  mayChangeMembership({ commitIndex }: Server, { noOpIndex }: Leader): boolean {
+  mayChangeMembership({ commitIndex }: RaftServer, { noOpIndex }: Leader): boolean {
     return commitIndex >= noOpIndex
   },
 
@@ -96,7 +103,7 @@ export const rules = {
    * Whether a majority has recognised the leader since it received the read (dissertation §6.4,
    * step 3).
    */
-  isConfirmed(read: PendingRead, server: Server, leader: Leader, self: NodeId): boolean {
+  isConfirmed(read: PendingRead, server: RaftServer, leader: Leader, self: NodeId): boolean {
     const configuration = getCurrentConfiguration(server)
     let acks = 0
     for (const { round } of leader.progress) if (round >= read.round) acks++
@@ -121,7 +128,7 @@ export const rules = {
 export type Rules = typeof rules
 
 /** The highest index that is replicated on a majority. */
-export function findReplicatedIndex(server: Server, leader: Leader, self: NodeId): number {
+export function findReplicatedIndex(server: RaftServer, leader: Leader, self: NodeId): number {
   return findMajorityValue(getCurrentConfiguration(server), (id) =>
     id === self ? lastIndex(server) : (findProgress(leader, id)?.matchIndex ?? 0),
   )

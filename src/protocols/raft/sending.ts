@@ -6,7 +6,7 @@ import { type Ctx, readClock } from './context.ts'
 import { append, entriesFrom, getCurrentConfiguration, lastIndex, termAt } from './log.ts'
 import { isVoter, listServers } from './membership/configuration.ts'
 import type { AppendEntries, Entry, Round } from './messages.ts'
-import { findProgress, type Leader, type Progress, type Server } from './state.ts'
+import { findProgress, type Leader, type Progress, type RaftServer } from './state.ts'
 
 // A Raft leader's replication progress for one follower.
 
@@ -53,13 +53,13 @@ export function findSilentFollowers({ progress, round }: Leader): NodeId[] {
 }
 
 /** Appends an entry and replicates it immediately. */
-export function appendAndSend(server: Server, leader: Leader, entry: Entry, ctx: Ctx): void {
+export function appendAndSend(server: RaftServer, leader: Leader, entry: Entry, ctx: Ctx): void {
   append(server, entry)
   broadcastEntries(server, leader, ctx)
 }
 
 /** Leaders (Figure 2): heartbeats, repeated during idle periods. */
-export function handleHeartbeatTimeout(server: Server, ctx: Ctx): void {
+export function handleHeartbeatTimeout(server: RaftServer, ctx: Ctx): void {
   const { role } = server
   if (role.type === 'leader') broadcastEntries(server, role, ctx)
 }
@@ -72,7 +72,7 @@ export function handleHeartbeatTimeout(server: Server, ctx: Ctx): void {
  * be left as the only live server with such an entry. It cannot campaign, and would refuse its vote
  * to a server whose log has promoted it, and which may be the only one that the voters can elect.
  */
-export function broadcastEntries(server: Server, leader: Leader, ctx: Ctx): void {
+export function broadcastEntries(server: RaftServer, leader: Leader, ctx: Ctx): void {
   ctx.after(ctx.options.heartbeat, 'heartbeat')
   leader.round++
   let previousMessage: AppendEntries | null = null
@@ -90,7 +90,7 @@ export function broadcastEntries(server: Server, leader: Leader, ctx: Ctx): void
 }
 
 /** Starts tracking a server that has joined the configuration. */
-function addProgress(server: Server, leader: Leader, other: NodeId): Progress {
+function addProgress(server: RaftServer, leader: Leader, other: NodeId): Progress {
   const progress = createProgress(other, lastIndex(server) + 1)
   leader.progress.push(progress)
   return progress
@@ -101,7 +101,7 @@ function addProgress(server: Server, leader: Leader, other: NodeId): Progress {
  * AppendEntries message so that a broadcast can reuse it for followers with the same `nextIndex`.
  */
 export function sendEntries(
-  server: Server,
+  server: RaftServer,
   leader: Leader,
   progress: Progress,
   ctx: Ctx,
@@ -124,7 +124,7 @@ export function sendEntries(
 
 function createAppendEntries(
   prevLogIndex: number,
-  server: Server,
+  server: RaftServer,
   leader: Leader,
   ctx: Ctx,
 ): AppendEntries {
@@ -143,7 +143,7 @@ function createAppendEntries(
 
 /** Sends the next snapshot chunk. The same chunk is resent until it is acknowledged. */
 function sendSnapshot(
-  { currentTerm, snapshot }: Server,
+  { currentTerm, snapshot }: RaftServer,
   { round }: Leader,
   progress: Progress,
   ctx: Ctx,

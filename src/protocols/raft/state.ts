@@ -8,7 +8,7 @@ import type { Entry } from './messages.ts'
  * The state of a Raft server. Sections and figures cite Ongaro & Ousterhout (2014), and
  * "dissertation" Ongaro (2014).
  */
-export interface Server {
+export interface RaftServer {
   // Persistent state on all servers
   currentTerm: number
   votedFor: NodeId | null

@@ -22,7 +22,7 @@ import { handleInstallSnapshot, handleInstallSnapshotResponse } from './install-
 import { noRound, type Round } from './messages.ts'
 import { handleAppendEntries, handleAppendEntriesResponse } from './replication.ts'
 import { observeTerm } from './roles.ts'
-import type { Leader, Server } from './state.ts'
+import type { Leader, RaftServer } from './state.ts'
 
 export const serverMessageHandlers = {
   /** The term of a pre-vote is the one that its sender would start. */
@@ -106,7 +106,7 @@ export const serverMessageHandlers = {
  * `null`. `noRound` marks the refusal of a request from an older term.
  */
 function getLeaderForResponse(
-  server: Server,
+  server: RaftServer,
   response: Round & { readonly term: number },
   ctx: Ctx,
 ): Leader | null {

@@ -1,7 +1,7 @@
 import { clone } from '../data/clone.ts'
 import { createEvaluator, type KindRecord, listKindNames } from './predicate.ts'
 import {
-  type Answer,
+  type CheckResult,
   type NodeView,
   type Property,
   requireAnswer,
@@ -13,7 +13,7 @@ export function alwaysGlobalStep<View>(
   name: string,
   kinds: KindRecord,
   view: (states: unknown) => View,
-  predicate: (before: View, after: View, node: NodeView) => Answer,
+  predicate: (before: View, after: View, node: NodeView) => CheckResult,
 ): Property {
   const capture = (states: unknown) => clone(view(states))
   // The predicate gets its own copy, which it may consume.

@@ -9,7 +9,7 @@ import { validateProperty, watchView } from './arguments.ts'
 import { HiddenStateGuard } from './guards/hidden-state-guard.ts'
 import { isKind, type KindRecord, type Kinds, type StatesByKind } from './predicate.ts'
 import {
-  type Answer,
+  type CheckResult,
   type ClockedNodeView,
   filterByKind,
   type NodeView,
@@ -24,7 +24,7 @@ import {
  * removed and added again starts afresh, even with its disk.
  *
  * `view` selects what to compare, and is copied, so compare objects by value. The predicate returns
- * an `Answer`: `true`, `false` or a message that describes the violation.
+ * a `CheckResult`: `true`, `false` or a message that describes the violation.
  *
  * Given a record of kinds, as for `always`, `view` receives the states of all their nodes, and must
  * return plain data. The predicate then judges each step of the whole system, as in a refinement.
@@ -38,19 +38,19 @@ export function alwaysStep<K extends KindRecord, View>(
   name: string,
   kinds: K,
   view: (states: StatesByKind<K>) => View,
-  predicate: (before: View, after: View, node: ClockedNodeView) => Answer,
+  predicate: (before: View, after: View, node: ClockedNodeView) => CheckResult,
 ): Property
 export function alwaysStep<State, View>(
   name: string,
   kind: NodeKind<State>,
   view: (state: State) => View,
-  predicate: (before: View, after: View, node: ClockedNodeView<State>) => Answer,
+  predicate: (before: View, after: View, node: ClockedNodeView<State>) => CheckResult,
 ): Property
 export function alwaysStep<View>(
   name: string,
   kind: Kinds,
   userView: (state: never) => View,
-  userPredicate: (before: View, after: View, node: ClockedNodeView) => Answer,
+  userPredicate: (before: View, after: View, node: ClockedNodeView) => CheckResult,
 ): Property {
   refuseExtraArgument('alwaysStep', 4, arguments)
   const view = userView as (state: unknown) => View
@@ -102,7 +102,7 @@ export function alwaysStepUncopied<State, View>(
   name: string,
   kind: NodeKind<State>,
   view: (state: State) => View,
-  predicate: (before: View, after: View, node: NodeView<State>) => Answer,
+  predicate: (before: View, after: View, node: NodeView<State>) => CheckResult,
   retain = (value: View, _state: State): View | RetainedValue<View> => value,
 ): Property {
   const fields = validateProperty('alwaysStep', name, kind, { view, predicate })

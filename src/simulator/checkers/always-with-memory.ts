@@ -10,7 +10,7 @@ import {
   type StatesByKind,
 } from './predicate.ts'
 import {
-  type Answer,
+  type CheckResult,
   type ClockedNodeView,
   createMemoryProperty,
   type NodeView,
@@ -21,7 +21,7 @@ import {
  * A safety property over the run so far, such as "at most one leader is elected per term".
  *
  * The memory is a history variable in the TLA+ sense: plain data that the nodes never see.
- * `observe` receives the node that just changed, may update the memory, and returns an `Answer`:
+ * `observe` receives the node that just changed, may update the memory, and returns a `CheckResult`:
  * whether the property still holds, or a message that describes the violation. Its cost does not
  * depend on the cluster size.
  *
@@ -32,19 +32,19 @@ export function alwaysWithMemory<K extends KindRecord, Memory extends object>(
   name: string,
   kinds: K,
   memory: () => Memory,
-  observe: (memory: Memory, states: StatesByKind<K>, nodes: NodeViewsOf<K>) => Answer,
+  observe: (memory: Memory, states: StatesByKind<K>, nodes: NodeViewsOf<K>) => CheckResult,
 ): Property
 export function alwaysWithMemory<State, Memory extends object>(
   name: string,
   kind: NodeKind<State>,
   memory: () => Memory,
-  observe: (memory: Memory, state: State, node: ClockedNodeView<State>) => Answer,
+  observe: (memory: Memory, state: State, node: ClockedNodeView<State>) => CheckResult,
 ): Property
 export function alwaysWithMemory<Memory extends object>(
   name: string,
   kinds: Kinds,
   memory: () => Memory,
-  observe: (memory: Memory, state: never, node: never) => Answer,
+  observe: (memory: Memory, state: never, node: never) => CheckResult,
 ): Property {
   refuseExtraArgument('alwaysWithMemory', 4, arguments)
   const fields = validateProperty('alwaysWithMemory', name, kinds, { memory, observer: observe })
@@ -54,7 +54,7 @@ export function alwaysWithMemory<Memory extends object>(
     observer(nodes) {
       // The observer receives only nodes of this kind.
       if (isKind(kinds))
-        return observe as (memory: Memory, state: unknown, node: NodeView) => Answer
+        return observe as (memory: Memory, state: unknown, node: NodeView) => CheckResult
       const read = createKindReader(kinds, nodes)
       return (current) => {
         const { states, views } = read()

@@ -13,7 +13,7 @@ import {
   type UnionPredicate,
 } from './predicate.ts'
 import {
-  type Answer,
+  type CheckResult,
   type ClockedNodeView,
   type NodeView,
   type Property,
@@ -24,7 +24,7 @@ import {
 /**
  * An invariant: the predicate must hold in every state.
  *
- * It receives the states of all nodes of the kind, in declaration order, and returns an `Answer`:
+ * It receives the states of all nodes of the kind, in declaration order, and returns a `CheckResult`:
  * `true`, `false` or a message that describes the violation. A crashed node has the state it would
  * restart with. To read several kinds, pass a record such as `{ coordinator, participant }`; the
  * predicate then receives their states under the same keys.
@@ -35,23 +35,23 @@ import {
 export function always<State>(
   name: string,
   kind: NodeKind<State>,
-  predicate: (states: KindStates<State>, nodes: readonly ClockedNodeView<State>[]) => Answer,
+  predicate: (states: KindStates<State>, nodes: readonly ClockedNodeView<State>[]) => CheckResult,
 ): Property
 export function always<Kind extends NodeKind<unknown>>(
   name: string,
   kind: Kind,
-  predicate: UnionPredicate<Kind, Answer>,
+  predicate: UnionPredicate<Kind, CheckResult>,
 ): Property
 export function always<K extends KindRecord>(
   name: string,
   kinds: K,
-  predicate: (states: StatesByKind<K>, nodes: NodeViewsOf<K>) => Answer,
+  predicate: (states: StatesByKind<K>, nodes: NodeViewsOf<K>) => CheckResult,
 ): Property
 // @__NO_SIDE_EFFECTS__
 export function always(
   name: string,
   kinds: Kinds,
-  predicate: (states: never, nodes: never) => Answer,
+  predicate: (states: never, nodes: never) => CheckResult,
 ): Property {
   refuseExtraArgument('always', 3, arguments)
   const fields = validateProperty('always', name, kinds, { predicate })

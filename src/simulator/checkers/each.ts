@@ -1,7 +1,7 @@
 import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import { IndexSet } from './index-set.ts'
 import type { Predicate } from './predicate.ts'
-import type { Answer, ClockedNodeView, NodeView } from './property.ts'
+import type { CheckResult, ClockedNodeView, NodeView } from './property.ts'
 
 /**
  * A predicate that checks each node separately and returns the result of the first node that fails.
@@ -11,7 +11,7 @@ import type { Answer, ClockedNodeView, NodeView } from './property.ts'
  * always('load is bounded', server, each(({ load }) => load < 9 || 'overloaded'))
  */
 // @__NO_SIDE_EFFECTS__
-export function each<State, Result extends Answer>(
+export function each<State, Result extends CheckResult>(
   predicate: (state: State, node: ClockedNodeView<State>) => Result,
 ): Predicate<State, Result | true> {
   refuseExtraArgument('each', 1, arguments)

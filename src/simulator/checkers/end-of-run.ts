@@ -1,5 +1,5 @@
 import {
-  type Answer,
+  type CheckResult,
   type Property,
   toViolationMessage,
   undecided,
@@ -12,7 +12,7 @@ import {
  */
 export function createEndOfRunProperty(
   name: string,
-  predicate: (nodes: WatchedNodes) => Answer,
+  predicate: (nodes: WatchedNodes) => CheckResult,
 ): Property {
   return {
     name,

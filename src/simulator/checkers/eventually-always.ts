@@ -16,7 +16,7 @@ import {
   type UnionPredicate,
 } from './predicate.ts'
 import {
-  type Answer,
+  type CheckResult,
   type ClockedNodeView,
   type Monitor,
   type NodeView,
@@ -37,25 +37,25 @@ import {
 export function eventuallyAlways<State>(
   name: string,
   kind: NodeKind<State>,
-  predicate: (states: KindStates<State>, nodes: readonly ClockedNodeView<State>[]) => Answer,
+  predicate: (states: KindStates<State>, nodes: readonly ClockedNodeView<State>[]) => CheckResult,
   options?: EventuallyOptions,
 ): Property
 export function eventuallyAlways<Kind extends NodeKind<unknown>>(
   name: string,
   kind: Kind,
-  predicate: UnionPredicate<Kind, Answer>,
+  predicate: UnionPredicate<Kind, CheckResult>,
   options?: EventuallyOptions,
 ): Property
 export function eventuallyAlways<K extends KindRecord>(
   name: string,
   kinds: K,
-  predicate: (states: StatesByKind<K>, nodes: NodeViewsOf<K>) => Answer,
+  predicate: (states: StatesByKind<K>, nodes: NodeViewsOf<K>) => CheckResult,
   options?: EventuallyOptions,
 ): Property
 export function eventuallyAlways(
   name: string,
   kinds: Kinds,
-  predicate: (states: never, nodes: never) => Answer,
+  predicate: (states: never, nodes: never) => CheckResult,
   options: EventuallyOptions = {},
 ): Property {
   refuseExtraArgument('eventuallyAlways', 4, arguments)

@@ -15,7 +15,7 @@ import {
   type UnionPredicate,
 } from './predicate.ts'
 import {
-  type Answer,
+  type CheckResult,
   type ClockedNodeView,
   type Monitor,
   type NodeView,
@@ -56,25 +56,25 @@ export const checkEventuallyOptions = is.options<EventuallyOptions>({
 export function eventually<State>(
   name: string,
   kind: NodeKind<State>,
-  predicate: (states: KindStates<State>, nodes: readonly ClockedNodeView<State>[]) => Answer,
+  predicate: (states: KindStates<State>, nodes: readonly ClockedNodeView<State>[]) => CheckResult,
   options?: EventuallyOptions,
 ): Property
 export function eventually<Kind extends NodeKind<unknown>>(
   name: string,
   kind: Kind,
-  predicate: UnionPredicate<Kind, Answer>,
+  predicate: UnionPredicate<Kind, CheckResult>,
   options?: EventuallyOptions,
 ): Property
 export function eventually<K extends KindRecord>(
   name: string,
   kinds: K,
-  predicate: (states: StatesByKind<K>, nodes: NodeViewsOf<K>) => Answer,
+  predicate: (states: StatesByKind<K>, nodes: NodeViewsOf<K>) => CheckResult,
   options?: EventuallyOptions,
 ): Property
 export function eventually(
   name: string,
   kinds: Kinds,
-  predicate: (states: never, nodes: never) => Answer,
+  predicate: (states: never, nodes: never) => CheckResult,
   options: EventuallyOptions = {},
 ): Property {
   refuseExtraArgument('eventually', 4, arguments)

@@ -4,7 +4,7 @@
 
 import { groupBy, sortBy } from '../data/collections.ts'
 import { overrideFields } from './guards/node-view-fields.ts'
-import type { Answer, ClockedNodeView, NodeView, WatchedNodes } from './property.ts'
+import type { CheckResult, ClockedNodeView, NodeView, WatchedNodes } from './property.ts'
 
 /** The work grows with the square of a kind's nodes, and with the good states that are tried. */
 const peersMax = 200
@@ -17,7 +17,7 @@ const goodStatesMax = 5
  */
 export function findFailingNodes(
   nodes: WatchedNodes,
-  bind: (nodes: WatchedNodes) => () => Answer,
+  bind: (nodes: WatchedNodes) => () => CheckResult,
 ): string[] {
   const holdsWith = (replaced: readonly NodeView[], peer: NodeView) => {
     // A deadline in a state means something only on its own node's clock.

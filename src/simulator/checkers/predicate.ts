@@ -2,7 +2,7 @@ import { mapValues } from '../data/collections.ts'
 import type { NodeKind } from '../node/context.ts'
 import { clockReads } from './guards/clock-reads.ts'
 import {
-  type Answer,
+  type CheckResult,
   type ClockedNodeView,
   filterByKind,
   type NodeView,
@@ -44,7 +44,7 @@ export type NodeViewsOf<K extends Readonly<Record<string, NodeKind<unknown>>>> =
  * A predicate over the states of all nodes of a kind that can also be evaluated incrementally.
  * `always`, `eventually` and `sometimes` accept it in place of a plain function.
  */
-export interface Predicate<State, Result extends Answer = Answer> {
+export interface Predicate<State, Result extends CheckResult = CheckResult> {
   (states: readonly State[], nodes: readonly NodeView<State>[]): Result
   /** Creates an incremental evaluator (a `Follower`) for the nodes of one run. */
   readonly follow: (nodes: readonly NodeView<State>[]) => Follower<Result>
@@ -54,15 +54,17 @@ export interface Predicate<State, Result extends Answer = Answer> {
  * An incremental evaluator of a predicate. It receives the indices of the nodes that changed since
  * the previous call, or all indices on the first call.
  */
-export type Follower<Result extends Answer = Answer> = (changed: readonly number[]) => Result
+export type Follower<Result extends CheckResult = CheckResult> = (
+  changed: readonly number[],
+) => Result
 
-/** A predicate bound to the nodes of one run. An `Answer` is a boolean or a violation message. */
+/** A predicate bound to the nodes of one run. A `CheckResult` is a boolean or a violation message. */
 export interface Evaluation {
   /**
    * Evaluates the predicate after the given node has changed; `null` if there is no change to
    * record.
    */
-  answer(changed: NodeView | null): Answer
+  answer(changed: NodeView | null): CheckResult
   /**
    * Records a change to a node without evaluating the predicate. Only incremental evaluations need
    * this.
@@ -80,7 +82,7 @@ export function listKindNames(kinds: Kinds): string[] {
  * Returns a function that evaluates the predicate on the current states. The set of nodes is fixed
  * to those present at this call.
  */
-export function createEvaluator<Result = Answer>(
+export function createEvaluator<Result = CheckResult>(
   kinds: Kinds,
   userPredicate: (states: never, nodes: never) => Result,
   nodes: WatchedNodes,
@@ -135,7 +137,7 @@ export function createKindReader(
  */
 export function prepareEvaluation(
   kinds: Kinds,
-  userPredicate: (states: never, nodes: never) => Answer,
+  userPredicate: (states: never, nodes: never) => CheckResult,
   nodes: WatchedNodes,
 ): Evaluation {
   const answer = createEvaluator(kinds, userPredicate, nodes)
@@ -148,12 +150,12 @@ export function prepareEvaluation(
 /** Collects the changed nodes until the next evaluation. */
 class IncrementalEvaluation implements Evaluation {
   private evaluator: Follower | null
-  private readonly evaluateAll: () => Answer
+  private readonly evaluateAll: () => CheckResult
   /** Maps a node's index in the run to its index within the kind; −1 for other kinds. */
   private readonly indexInKind: Int32Array
   private changed: number[] = []
 
-  constructor(kindNodes: readonly NodeView[], evaluator: Follower, evaluateAll: () => Answer) {
+  constructor(kindNodes: readonly NodeView[], evaluator: Follower, evaluateAll: () => CheckResult) {
     this.evaluator = evaluator
     this.evaluateAll = evaluateAll
     // A group of parts has the indexes of its hosts, which may exceed the size of the group.
@@ -165,7 +167,7 @@ class IncrementalEvaluation implements Evaluation {
     }
   }
 
-  answer(node: NodeView | null): Answer {
+  answer(node: NodeView | null): CheckResult {
     if (node !== null) this.missed(node)
     if (this.evaluator === null) return this.evaluateAll()
     try {

@@ -3,7 +3,7 @@ import type { Estimate } from '../metrics/estimate.ts'
 import type { Measures } from '../metrics/series.ts'
 import type { NodeKind } from '../node/context.ts'
 import type { Output } from '../node/effects.ts'
-import type { News } from '../node/instance/dirty-tracker.ts'
+import type { DirtyTracker } from '../node/instance/dirty-tracker.ts'
 import { formatValue, invalid } from '../options/messages.ts'
 import type { History } from './history.ts'
 import type { HistoryPicture } from './history-diagram.ts'
@@ -57,7 +57,7 @@ export interface ClockReading {
 }
 
 /** A predicate's result: whether it holds, or a message that describes the violation. */
-export type Answer = boolean | string
+export type CheckResult = boolean | string
 
 /** The data that a monitor receives at the end of a run. */
 export interface Ending {
@@ -159,14 +159,14 @@ export type Rule = {
   | {
       readonly type: 'state'
       readonly mustStay?: true
-      begin(nodes: WatchedNodes): () => Answer
+      begin(nodes: WatchedNodes): () => CheckResult
       /** For a property of nested protocols, binds the predicate to each of their groups. */
       beginGroups?(nodes: WatchedNodes): GroupPredicate
     }
   | {
       readonly type: 'step'
       view(state: unknown): unknown
-      holds(before: unknown, after: unknown, node: NodeView): Answer
+      holds(before: unknown, after: unknown, node: NodeView): CheckResult
     }
   | ({ readonly type: 'memory' } & MemoryRule)
   | { readonly type: 'history'; judge(history: History): string | null | typeof undecided }
@@ -177,7 +177,7 @@ export type Rule = {
       atEnd?(memory: unknown, ending: Ending): string | null
     }
   | { readonly type: 'note' }
-  | { readonly type: 'progress'; begin(nodes: WatchedNodes): () => Answer }
+  | { readonly type: 'progress'; begin(nodes: WatchedNodes): () => CheckResult }
 )
 
 /** A predicate on each group of parts (see `parts/groups.ts`) in the nodes' current state. */
@@ -202,9 +202,9 @@ interface MemoryRule<Memory extends object = object> {
   /** Binds the check to the nodes. It sees each changed node, and returns `null` if vacuous. */
   readonly observer: (
     nodes: WatchedNodes,
-  ) => (memory: Memory, state: unknown, node: NodeView) => Answer | null
+  ) => (memory: Memory, state: unknown, node: NodeView) => CheckResult | null
   /** A final check at the end of a run. The model checker does not call it. */
-  readonly ending?: (nodes: WatchedNodes) => (memory: Memory) => Answer
+  readonly ending?: (nodes: WatchedNodes) => (memory: Memory) => CheckResult
 }
 
 /**
@@ -226,11 +226,11 @@ export interface Property {
   /** The subset of `kinds` that a scenario may omit. */
   readonly optionalKinds?: readonly string[]
   /**
-   * Creates a change detector (`News`) for one node, which returns a dirty mask: one bit per part
+   * Creates a change detector (`DirtyTracker`) for one node, which returns a dirty mask: one bit per part
    * of the state that changed. The monitor is skipped when nothing it reads is dirty. If omitted,
    * the monitor is called on every change.
    */
-  readonly news?: () => News
+  readonly news?: () => DirtyTracker
   /**
    * The bits of the dirty mask (see `news`) that this property depends on.
    * @defaultValue all bits
@@ -287,7 +287,7 @@ interface KindRule<State, Memory> {
   readonly memory?: () => Memory
   readonly observer: (
     nodes: NodeView<State>[],
-  ) => (memory: Memory, state: State, node: NodeView<State>) => Answer | null
+  ) => (memory: Memory, state: State, node: NodeView<State>) => CheckResult | null
 }
 
 /** Like `createMemoryProperty`, for one kind of node. The memory is empty by default. */
@@ -306,8 +306,8 @@ export function createKindProperty<State, Memory extends object>(
 export class MemoryMonitor<Memory extends object> implements Monitor {
   private readonly name: string
   memory: Memory
-  private readonly observe: (memory: Memory, state: unknown, node: NodeView) => Answer | null
-  private readonly finalCheck: ((memory: Memory) => Answer) | null
+  private readonly observe: (memory: Memory, state: unknown, node: NodeView) => CheckResult | null
+  private readonly finalCheck: ((memory: Memory) => CheckResult) | null
   private checkCount = 0
 
   constructor(name: string, { memory, observer, ending }: MemoryRule<Memory>, nodes: WatchedNodes) {
@@ -336,10 +336,10 @@ export class MemoryMonitor<Memory extends object> implements Monitor {
 
 /**
  * Returns the violation message for a predicate's result, or `null` if it holds. A value that is
- * not an `Answer`, such as `undefined`, is a violation; safety properties reject it earlier with
+ * not a `CheckResult`, such as `undefined`, is a violation; safety properties reject it earlier with
  * `requireAnswer`.
  */
-export function toViolationMessage(answer: Answer): string | null {
+export function toViolationMessage(answer: CheckResult): string | null {
   if (answer === true) return null
   if (answer === false) return ''
   return typeof answer === 'string'
@@ -348,7 +348,7 @@ export function toViolationMessage(answer: Answer): string | null {
 }
 
 /** @throws UsageError, naming the property, unless its predicate returned a boolean or a string. */
-export function requireAnswer(answer: Answer, property: string): Answer {
+export function requireAnswer(answer: CheckResult, property: string): CheckResult {
   if (typeof answer === 'boolean' || typeof answer === 'string') return answer
   throw invalid(
     `Expected the predicate of '${property}' to return true, false or a message, but it returned ${describeResult(answer)}; return true where the property holds.`,

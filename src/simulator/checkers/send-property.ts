@@ -2,7 +2,7 @@ import type { Micros } from '../kernel/time.ts'
 import type { AnyMessage, NodeKind } from '../node/context.ts'
 import type { Delivery, Send } from '../node/effects.ts'
 import {
-  type Answer,
+  type CheckResult,
   filterByKind,
   type NodeView,
   type Property,
@@ -17,13 +17,13 @@ import type { TraceMonitor } from './trace-monitor.ts'
  */
 interface SendChecks<Message extends AnyMessage> {
   /** Called when a node of the subject kind sends a message. */
-  onSend?(send: Send<Message>, sender: NodeView): Answer | null
+  onSend?(send: Send<Message>, sender: NodeView): CheckResult | null
   /** Called, before `onSend`, for each message from or to a node of any of the property's kinds. */
-  onMessage?(send: Send<Message>): Answer | null
+  onMessage?(send: Send<Message>): CheckResult | null
   /** Called when a node of the subject kind is about to handle a message. */
-  onDeliver?(delivery: Delivery<Message>): Answer | null
+  onDeliver?(delivery: Delivery<Message>): CheckResult | null
   /** Called when a node of the subject kind has run, crashed or started. */
-  onChange?(node: NodeView, now: Micros): Answer | null
+  onChange?(node: NodeView, now: Micros): CheckResult | null
 }
 
 /**
@@ -52,7 +52,7 @@ export function createSendProperty<Message extends AnyMessage>(
         kinds.flatMap((kind) => filterByKind(nodes, kind)).map(({ id }) => id),
       )
       let checkCount = 0
-      const report = (answer: Answer | null = null) => {
+      const report = (answer: CheckResult | null = null) => {
         if (answer === null) return null
         checkCount++
         return toViolationMessage(answer)

@@ -3,7 +3,7 @@ import { formatValue } from '../data/format.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import type { Predicate } from './predicate.ts'
-import type { Answer, ClockedNodeView, NodeView } from './property.ts'
+import type { CheckResult, ClockedNodeView, NodeView } from './property.ts'
 
 /** Integer totals, keyed by name. */
 export type Sums = Readonly<Record<string, number>>
@@ -20,7 +20,7 @@ export type Sums = Readonly<Record<string, number>>
  *   (counts) => Object.keys(counts).length <= 1,
  * )
  */
-export function summed<State, Counted extends Sums, Result extends Answer>(
+export function summed<State, Counted extends Sums, Result extends CheckResult>(
   getContribution: (state: State, node: ClockedNodeView<State>) => Counted,
   predicate: (sums: Counted) => Result,
 ): Predicate<State, Result> {

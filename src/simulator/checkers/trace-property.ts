@@ -7,7 +7,7 @@ import { formatMessage } from '../trace/message-text.ts'
 import { guardMemory } from './arguments.ts'
 import { MissingFieldWatcher } from './guards/missing-fields.ts'
 import {
-  type Answer,
+  type CheckResult,
   type Ending,
   type Property,
   type Rule,
@@ -29,13 +29,13 @@ export interface TracePropertyOptions<
   /** Creates the data that the property keeps during one run. */
   readonly memory: () => Memory
   /** Called for each record that any node reports with `ctx.output`, in order. */
-  readonly onOutput?: (memory: Memory, output: Output<Value>) => Answer | null
+  readonly onOutput?: (memory: Memory, output: Output<Value>) => CheckResult | null
   /** Called for each message that any node sends, once per recipient, in order. */
-  readonly onSend?: (memory: Memory, send: Send<Message>) => Answer | null
+  readonly onSend?: (memory: Memory, send: Send<Message>) => CheckResult | null
   /** Called for each message, or copy of one, that reaches a node, before the node handles it. */
-  readonly onDeliver?: (memory: Memory, delivery: Delivery<Message>) => Answer | null
+  readonly onDeliver?: (memory: Memory, delivery: Delivery<Message>) => CheckResult | null
   /** Called when the run ends, with the client history. */
-  readonly atEnd?: (memory: Memory, ending: Ending) => Answer | null
+  readonly atEnd?: (memory: Memory, ending: Ending) => CheckResult | null
   /**
    * Set it if `atEnd` requires that something has happened. Runs that were cut short then skip
    * `atEnd`, and minimizing a failure neither shortens the run nor removes servers.
@@ -95,12 +95,12 @@ export function traceProperty<
     return guardedMemory()
   }
   const usage = { isExercised: false }
-  const toMessage = (answer: Answer | null) => {
+  const toMessage = (answer: CheckResult | null) => {
     if (answer === null) return null
     usage.isExercised = true
     return toViolationMessage(requireAnswer(answer, name))
   }
-  const toOutputMessage = (answer: Answer | null, { node, value }: Output) => {
+  const toOutputMessage = (answer: CheckResult | null, { node, value }: Output) => {
     const message = toMessage(answer)
     return message === '' ? `${node} output ${formatMessage(value)}` : message
   }
@@ -124,7 +124,7 @@ export function traceProperty<
     monitor(): TraceMonitor {
       const memory = createMemory()
       let checkCount = 0
-      const count = (answer: Answer | null) => {
+      const count = (answer: CheckResult | null) => {
         if (answer !== null) checkCount++
         return answer
       }

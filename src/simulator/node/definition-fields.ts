@@ -8,7 +8,7 @@ import type {
   Suspension,
   Synced,
 } from './context.ts'
-import type { Outlook as WorkloadContext } from './definition.ts'
+import type { WorkloadContext } from './definition.ts'
 import type { AnyPart } from './parts/part.ts'
 import type { Sizes } from './sizes.ts'
 import type { Pool } from './work.ts'

@@ -19,7 +19,7 @@ import type { TimerIdentity, TimerRequest } from './timer-identity.ts'
 import type { Pool } from './work.ts'
 
 /** The workload context: what a definition's `operations` function knows about the run. */
-export interface Outlook {
+export interface WorkloadContext {
   readonly self: NodeId
   /** The nodes present at the start of the run. */
   readonly nodes: readonly NodeId[]
@@ -60,7 +60,7 @@ export interface NodeDefinition {
   readonly ownHandlers?: OwnHandlers
   /** Generates a client's workload. */
   readonly operations:
-    | ((options: unknown, random: Random, context: Outlook) => readonly unknown[])
+    | ((options: unknown, random: Random, context: WorkloadContext) => readonly unknown[])
     | null
   readonly boot: ((state: unknown, ctx: ErasedContext) => void) | null
   readonly on: ReadonlyMap<string, (state: unknown, message: unknown, ctx: ErasedContext) => void>

@@ -1,5 +1,7 @@
 import { parseName } from '../../simulator/kernel/nearest.ts'
 
+export const orderNames = ['breadth', 'depth', 'deepening', 'random'] as const
+
 /**
  * The search orders of the model checker.
  * - `breadth`: breadth-first, so counterexamples are shortest. Without liveness properties, several
@@ -8,9 +10,6 @@ import { parseName } from '../../simulator/kernel/nearest.ts'
  * - `deepening`: iterative deepening; like `breadth`, with less memory and more work.
  * - `random`: random walks, which can find violations but cannot prove their absence.
  */
-export const orderNames = ['breadth', 'depth', 'deepening', 'random'] as const
-
-/** A search order; see `orderNames`. */
 export type OrderName = (typeof orderNames)[number]
 
 /** @throws UsageError when there is no such order. */

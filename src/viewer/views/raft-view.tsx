@@ -1,4 +1,4 @@
-import type { Server } from '../../protocols/raft/state.ts'
+import type { RaftServer } from '../../protocols/raft/state.ts'
 import { inferStatus } from '../../simulator/trace/node-status.ts'
 import { LogBoxes } from './shared/log-boxes.tsx'
 import type { ProtocolView } from './shared/protocol-view.ts'
@@ -17,4 +17,4 @@ export default {
       />
     )
   },
-} satisfies ProtocolView<Server>
+} satisfies ProtocolView<RaftServer>

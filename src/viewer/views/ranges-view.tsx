@@ -1,5 +1,5 @@
 import type { Range } from '../../catalogue/systems/ranges/range.ts'
-import type { Server } from '../../protocols/raft/state.ts'
+import type { RaftServer } from '../../protocols/raft/state.ts'
 import { getNestedRaftServers } from './shared/nested-raft.ts'
 import type { ProtocolView } from './shared/protocol-view.ts'
 import { type GridCell, type GridRow, StateGrid } from './shared/state-grid.tsx'
@@ -51,7 +51,7 @@ export default {
   },
 } satisfies ProtocolView
 
-function createReplicaCell(group: Server | undefined, latest: number): GridCell {
+function createReplicaCell(group: RaftServer | undefined, latest: number): GridCell {
   if (group === undefined) return ''
   const { version, merging } = getRange(group)
   if (merging !== null) return [`merges into ${merging.into}`, 'open']
@@ -59,6 +59,6 @@ function createReplicaCell(group: Server | undefined, latest: number): GridCell 
   return group.role.type === 'leader' ? [`v${version}, leads`, 'good'] : `v${version}`
 }
 
-function getRange({ replica }: Server): Range {
+function getRange({ replica }: RaftServer): Range {
   return replica.machine as Range
 }

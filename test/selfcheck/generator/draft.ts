@@ -1,8 +1,8 @@
 // A draft is a scenario under construction. Features change it, and then it is assembled.
 
 import {
-  type Answer,
   always,
+  type CheckResult,
   defineNode,
   defineProgram,
   eventually,
@@ -29,7 +29,7 @@ export type Kinds = Readonly<Record<string, Kind>>
 export type ScenarioOptions = ScenarioParts<Record<string, NodeSpec>>
 
 /** Evaluates the requirement on states by role. */
-export type Check = (states: Readonly<Record<string, readonly Fields[]>>) => Answer
+export type Check = (states: Readonly<Record<string, readonly Fields[]>>) => CheckResult
 
 export interface Draft extends Design {
   /** The time that a goal gets after `healAt`. */

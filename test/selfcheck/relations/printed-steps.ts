@@ -2,7 +2,8 @@
 // its values only as text, so those are read in the notation of docs/report-notation.md.
 
 import { isDeepStrictEqual } from 'node:util'
-import { type Explanation, type Journal, type Scenario, Simulation } from 'lightcone'
+import { type Explanation, type Scenario, Simulation } from 'lightcone'
+import type { Journal } from '../../../src/simulator/trace/journal.ts'
 import { type Fields, mapValues } from '../generator/role.ts'
 import { PrivateFields } from '../generator/state-layouts.ts'
 import type { Alarms } from './alarm.ts'

@@ -4,7 +4,7 @@ import { always } from '../../../src/simulator/checkers/always.ts'
 import { each } from '../../../src/simulator/checkers/each.ts'
 import { eventually } from '../../../src/simulator/checkers/eventually.ts'
 import { createEvaluator, createKindReader } from '../../../src/simulator/checkers/predicate.ts'
-import type { Answer, NodeView, Property } from '../../../src/simulator/checkers/property.ts'
+import type { CheckResult, NodeView, Property } from '../../../src/simulator/checkers/property.ts'
 import { allEqual } from '../../../src/simulator/checkers/replicas/all-equal.ts'
 import { sometimes } from '../../../src/simulator/checkers/sometimes.ts'
 import { summed } from '../../../src/simulator/checkers/summed.ts'
@@ -18,7 +18,7 @@ import { type Counter, counter, views } from './properties.ts'
 
 const nodes = 70
 
-type Holds = (states: readonly Counter[], nodes: readonly NodeView<Counter>[]) => Answer
+type Holds = (states: readonly Counter[], nodes: readonly NodeView<Counter>[]) => CheckResult
 
 /** Hides that a predicate is incremental, so that it gets all states every time. */
 const inFull =

@@ -16,7 +16,7 @@ import {
 import { type EventuallyOptions, eventually } from '../../../simulator/checkers/eventually.ts'
 import { withHealthCheck } from '../../../simulator/checkers/healthy-nodes.ts'
 import {
-  type Answer,
+  type CheckResult,
   createKindProperty,
   type Property,
 } from '../../../simulator/checkers/property.ts'
@@ -160,7 +160,7 @@ export function chainIsWhole(options: EventuallyOptions = {}): Property {
  */
 function checkAgainstTails(
   name: string,
-  check: (server: ChainServer, committed: number, id: NodeId) => Answer,
+  check: (server: ChainServer, committed: number, id: NodeId) => CheckResult,
 ): Property {
   return alwaysWithMemory(
     name,

@@ -1,7 +1,7 @@
 // Safety properties of nodes that exchange MAC-authenticated messages (`correspondent`).
 
 import {
-  type Answer,
+  type CheckResult,
   createKindProperty,
   type Property,
 } from '../../../simulator/checkers/property.ts'
@@ -19,7 +19,11 @@ type Entry = Correspondent['log'][number]
  */
 function defineLogProperty(
   name: string,
-  check: (monitorState: Record<string, number>, entry: Entry, endpoint: Endpoint) => Answer | null,
+  check: (
+    monitorState: Record<string, number>,
+    entry: Entry,
+    endpoint: Endpoint,
+  ) => CheckResult | null,
 ): Property {
   return createKindProperty(name, correspondent, {
     // `lengths` counts the checked entries of each node's log; `notes` is the record for `check`.

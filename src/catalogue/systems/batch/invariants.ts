@@ -4,7 +4,7 @@
 
 import { alwaysStep } from '../../../simulator/checkers/always-step.ts'
 import {
-  type Answer,
+  type CheckResult,
   filterByKind,
   type NodeView,
   type Property,
@@ -59,7 +59,7 @@ function commitsAreFenced(master: NodeKind<BatchMaster>): Property {
         return active !== undefined && findEntry(active.namespace.root, path) !== undefined
       }
 
-      function checkPermission(writer: Writer): Answer {
+      function checkPermission(writer: Writer): CheckResult {
         const task = writer.path.slice(0, writer.path.lastIndexOf('-'))
         const previous = committers.get(task) ?? writer
         committers.set(task, writer)
@@ -69,7 +69,7 @@ function commitsAreFenced(master: NodeKind<BatchMaster>): Property {
         return left === undefined || `${writer.id} may commit while ${left} exists`
       }
 
-      function checkDeletion({ id, temporary }: Writer, path: string): Answer {
+      function checkDeletion({ id, temporary }: Writer, path: string): CheckResult {
         if (id in masterView!.state.scheduler.attempts)
           return `${path} of the live ${id} is deleted`
         return path === temporary || !exists(temporary) || `${path} is deleted before ${temporary}`
@@ -122,7 +122,11 @@ function outcomesAreFinal(master: NodeKind<BatchMaster>): Property {
   )
 }
 
-function checkWorker(id: NodeId, { master, attempts, cache }: BatchWorker, size: number): Answer {
+function checkWorker(
+  id: NodeId,
+  { master, attempts, cache }: BatchWorker,
+  size: number,
+): CheckResult {
   if (master === null && Object.keys({ ...attempts, ...cache }).length > 0)
     return `${id} keeps attempts or cached partitions after it has lost its master`
   for (const [attempt, { phase, chunks, missing }] of Object.entries(attempts))
@@ -192,7 +196,7 @@ export function checkOutputLocations(
   setName: string | undefined,
   outputs: readonly ({ readonly worker: NodeId } | null)[],
   isLostWithWorker: boolean,
-): Answer {
+): CheckResult {
   const set = setName === undefined ? undefined : scheduler.sets[setName]
   for (const [index, output] of outputs.entries()) {
     if (isLostWithWorker && output !== null && !(output.worker in scheduler.workers))

@@ -3,7 +3,7 @@ import type { StateMachine } from '../../../problems/state-machine.ts'
 import type { RaftOptions } from '../../../protocols/raft/options.ts'
 import { raft } from '../../../protocols/raft/raft.ts'
 import { findSilentFollowers } from '../../../protocols/raft/sending.ts'
-import type { Server } from '../../../protocols/raft/state.ts'
+import type { RaftServer } from '../../../protocols/raft/state.ts'
 import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
@@ -91,7 +91,7 @@ const log = part('log', raft, {
    * Executes the leases in the log, pausing for a checkpoint at one that this replica holds and
    * that has enough time left.
    */
-  changed(state: CheckpointingReplica, { role, replica }: Server, ctx: Ctx) {
+  changed(state: CheckpointingReplica, { role, replica }: RaftServer, ctx: Ctx) {
     const { takes, raft } = ctx.options
     const isLeader = role.type === 'leader'
     if (isLeader && state.isTaking) {
@@ -116,7 +116,7 @@ const log = part('log', raft, {
 })
 
 /** The state of a replica's Raft server. */
-export const getRaftServer = (state: CheckpointingReplica): Server => log.at(state)
+export const getRaftServer = (state: CheckpointingReplica): RaftServer => log.at(state)
 
 /** The leader grants the lease to its responsive followers in round-robin order. */
 function grantNextLease(state: CheckpointingReplica, ctx: Ctx): void {

@@ -1,7 +1,7 @@
 import type { LogResponse } from '../../../problems/replicated-log.ts'
 import type { RaftOptions } from '../../../protocols/raft/options.ts'
 import { raft } from '../../../protocols/raft/raft.ts'
-import type { Server } from '../../../protocols/raft/state.ts'
+import type { RaftServer } from '../../../protocols/raft/state.ts'
 import { getField } from '../../../simulator/data/kind.ts'
 import { type Micros, seconds } from '../../../simulator/kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../../simulator/node/context.ts'
@@ -93,7 +93,7 @@ type Ctx = Context<LeaseMessage, Settings, 'look'>
  */
 const log = part('log', raft, {
   options: ({ raft }: Settings) => raft,
-  changed(state: LeaseServer, { role, currentTerm }: Server, ctx: Ctx) {
+  changed(state: LeaseServer, { role, currentTerm }: RaftServer, ctx: Ctx) {
     const term = role.type === 'leader' ? currentTerm : null
     if (term === (state.reign?.term ?? null)) return
     state.reign = null

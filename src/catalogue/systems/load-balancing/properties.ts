@@ -4,7 +4,7 @@ import { always } from '../../../simulator/checkers/always.ts'
 import { each } from '../../../simulator/checkers/each.ts'
 import { eventually } from '../../../simulator/checkers/eventually.ts'
 import {
-  type Answer,
+  type CheckResult,
   createKindProperty,
   createMemoryProperty,
   type Property,
@@ -26,7 +26,7 @@ import { type Traffic, traffic } from './traffic.ts'
 function defineBalancerProperty<Memory extends object>(
   name: string,
   createMemory: () => Memory,
-  check: (state: Balancer, memory: Memory) => Answer | null,
+  check: (state: Balancer, memory: Memory) => CheckResult | null,
 ): Property {
   return createKindProperty<Balancer, Record<NodeId, Memory>>(name, balancer, {
     observer:
@@ -42,7 +42,7 @@ function defineBalancerProperty<Memory extends object>(
 /** A property checked on each choice of a server. */
 function defineChoiceProperty(
   name: string,
-  check: (state: Balancer, choice: Choice) => Answer | null,
+  check: (state: Balancer, choice: Choice) => CheckResult | null,
 ): Property {
   return defineBalancerProperty(
     name,

@@ -1,6 +1,6 @@
 // White-box invariants of the MapReduce master. Sections are those of Dean and Ghemawat 2004.
 
-import type { Answer, NodeView, Property } from '../../../simulator/checkers/property.ts'
+import type { CheckResult, NodeView, Property } from '../../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
 import { getOrCreate, increment } from '../../../simulator/data/collections.ts'
 import type { AttemptId } from '../../protocols/scheduling/state.ts'
@@ -57,7 +57,7 @@ function failuresAreCounted(maxAttempts: number): Property {
       const failures = new Map<string, (number | undefined)[]>()
       const failuresByAttempt = new Map<AttemptId, (number | undefined)[]>()
 
-      function checkLaunch({ job, name, attempt, skipped }: MapReduceTask): Answer {
+      function checkLaunch({ job, name, attempt, skipped }: MapReduceTask): CheckResult {
         const key = `${job} ${name}`
         const thrown = getOrCreate(failures, key, () => [])
         failuresByAttempt.set(attempt, thrown)

@@ -1,7 +1,7 @@
 // The properties of MapReduce. Sections are those of Dean and Ghemawat 2004.
 
 import {
-  type Answer,
+  type CheckResult,
   type Property,
   toViolationMessage,
   type WatchedNodes,
@@ -131,7 +131,7 @@ export function outputAtEnd(
   name: string,
   cluster: MapReduceCluster,
   path: string,
-  predicate: (records: readonly KeyValue[], counters: Counters) => Answer,
+  predicate: (records: readonly KeyValue[], counters: Counters) => CheckResult,
 ): Property {
   is.oneOf(cluster.jobs.map(({ output }) => output))(path, `the output that '${name}' is about`)
   return definePerJobProperty(name, cluster, ({ result }, output, nodes) =>

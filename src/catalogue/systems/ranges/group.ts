@@ -1,18 +1,18 @@
 import { entriesFrom, getCurrentConfiguration } from '../../../protocols/raft/log.ts'
 import type { RaftOptions, Settings } from '../../../protocols/raft/options.ts'
 import { raft } from '../../../protocols/raft/raft.ts'
-import type { Leader, Server } from '../../../protocols/raft/state.ts'
+import type { Leader, RaftServer } from '../../../protocols/raft/state.ts'
 import type { NodeFactory } from '../../../simulator/node/definition.ts'
 import type { RangeCommand } from './range.ts'
 
-function hasUncommittedSplit(server: Server): boolean {
+function hasUncommittedSplit(server: RaftServer): boolean {
   return entriesFrom(server, server.commitIndex + 1, server.log.length).some(
     (entry) => entry.type === 'command' && (entry.command as RangeCommand).type === 'split',
   )
 }
 
 /** Whether the pending move has added its learners, so that a joint configuration comes next. */
-function mayReplaceVotersNext(server: Server, { change }: Leader): boolean {
+function mayReplaceVotersNext(server: RaftServer, { change }: Leader): boolean {
   const { voters, learners, outgoing } = getCurrentConfiguration(server)
   if (change === null || outgoing !== null) return false
   return change.members.every((member) => voters.includes(member) || learners.includes(member))
@@ -21,7 +21,7 @@ function mayReplaceVotersNext(server: Server, { change }: Leader): boolean {
 function createGroupSpec(options: RaftOptions) {
   const spec = raft(options)
   const settings = spec.options as Settings
-  const mayChangeMembership = (server: Server, leader: Leader) =>
+  const mayChangeMembership = (server: RaftServer, leader: Leader) =>
     settings.rules.mayChangeMembership(server, leader) &&
     !(mayReplaceVotersNext(server, leader) && hasUncommittedSplit(server))
   return { ...spec, options: { ...settings, rules: { ...settings.rules, mayChangeMembership } } }
@@ -35,4 +35,4 @@ function createGroupSpec(options: RaftOptions) {
 export const rangeGroup = Object.assign(createGroupSpec, {
   kind: raft.kind,
   definition: raft.definition!,
-}) as NodeFactory<Server, RaftOptions>
+}) as NodeFactory<RaftServer, RaftOptions>

@@ -3,7 +3,7 @@
 // the first replica to apply an entry is checked; `raftStatesAgree` compares the others with it.
 
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
-import type { Answer } from '../../../simulator/checkers/property.ts'
+import type { CheckResult } from '../../../simulator/checkers/property.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import type { Range } from './range.ts'
 import { contains, spansOverlap } from './routes.ts'
@@ -21,7 +21,7 @@ interface Memory {
 const formatVersion = ({ id, version }: Range) => `${id} at version ${version}`
 
 /** A new version has the keys of its predecessors, and their results for deduplicating retries. */
-function checkSuccessor({ states }: Memory, range: Range): Answer {
+function checkSuccessor({ states }: Memory, range: Range): CheckResult {
   for (const earlier of states) {
     if (!spansOverlap(earlier, range)) continue
     if (earlier.version >= range.version)
@@ -37,7 +37,11 @@ function checkSuccessor({ states }: Memory, range: Range): Answer {
 }
 
 /** A merge's source changes nothing, and ends if and only if its neighbour has absorbed it. */
-function checkMerge({ newest, states, absorbed }: Memory, range: Range, before?: Range): Answer {
+function checkMerge(
+  { newest, states, absorbed }: Memory,
+  range: Range,
+  before?: Range,
+): CheckResult {
   const { id, merging, isOver } = range
   if (merging !== null && before?.version === range.version && !equal(before.data, range.data))
     return `${id} applies a write while it is being merged away`
@@ -53,7 +57,7 @@ function checkMerge({ newest, states, absorbed }: Memory, range: Range, before?:
   return true
 }
 
-function observeRange(memory: Memory, range: Range, applied: number): Answer {
+function observeRange(memory: Memory, range: Range, applied: number): CheckResult {
   const { id, version, data, clients } = range
   const { newest, states } = memory
   const stray = Object.keys(data).find((key) => !contains(range, key))

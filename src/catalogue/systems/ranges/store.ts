@@ -6,7 +6,7 @@ import { getConfigurationAsOf, getCurrentConfiguration } from '../../../protocol
 import type { AdministratorResponse } from '../../../protocols/raft/messages.ts'
 import type { RaftOptions } from '../../../protocols/raft/options.ts'
 import { findSilentFollowers } from '../../../protocols/raft/sending.ts'
-import type { Leader, Server } from '../../../protocols/raft/state.ts'
+import type { Leader, RaftServer } from '../../../protocols/raft/state.ts'
 import { clone } from '../../../simulator/data/clone.ts'
 import type { Caller, Context, NodeId } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
@@ -84,7 +84,7 @@ const groups = parts('ranges', rangeGroup, {
     if (response.type === 'result')
       handleRangeOutput(state, id, response.output as RangeOutput, replyTarget, ctx)
   },
-  changed(state: RangeStore, group: Server, ctx: Ctx, id) {
+  changed(state: RangeStore, group: RaftServer, ctx: Ctx, id) {
     const range = getRange(group)
     if (range.born.length > 0) createSplitGroups(state, group, ctx)
     // Leave a tombstone and delay the removal, so that followers learn of the range's end before
@@ -102,12 +102,12 @@ const groups = parts('ranges', rangeGroup, {
 })
 
 /** The range as applied on this replica. */
-export function getRange({ replica }: Server): Range {
+export function getRange({ replica }: RaftServer): Range {
   return replica.machine as Range
 }
 
 /** The Raft groups on a store, in creation order. */
-export function listGroups(state: RangeStore): readonly Server[] {
+export function listGroups(state: RangeStore): readonly RaftServer[] {
   return groups.ids(state).map((id) => groups.at(state, id)!)
 }
 
@@ -118,7 +118,7 @@ export const hasGroup = (state: RangeStore, id: string): boolean =>
  * Creates Raft groups for split-off ranges. Replicas apply a split at different times, some from a
  * snapshot, but all give the new group the members that the parent had at the split's entry.
  */
-function createSplitGroups(state: RangeStore, group: Server, ctx: Ctx): void {
+function createSplitGroups(state: RangeStore, group: RaftServer, ctx: Ctx): void {
   const range = getRange(group)
   const applied = getConfigurationAsOf(group, group.lastApplied).voters
   const latest = getCurrentConfiguration(group).voters
@@ -167,7 +167,7 @@ function listFirstStores(ctx: Ctx): NodeId[] {
 }
 
 /** Whether a replica has yet to get its range, from a split or from its leader's snapshot. */
-const isEmpty = ({ snapshot }: Server) => snapshot.lastIndex === 0
+const isEmpty = ({ snapshot }: RaftServer) => snapshot.lastIndex === 0
 
 /**
  * Gives an empty replica the range from this store's own split, if no leader has sent a snapshot
@@ -228,7 +228,7 @@ function propose(
 }
 
 /** Returns the group if this store leads it and has committed its no-op entry, otherwise `null`. */
-function getLedGroup(state: RangeStore, id: string): Server | null {
+function getLedGroup(state: RangeStore, id: string): RaftServer | null {
   const group = groups.at(state, id)
   if (group?.role.type !== 'leader' || group.commitIndex < group.role.noOpIndex) return null
   return group

@@ -5,7 +5,7 @@ import { always } from '../../../simulator/checkers/always.ts'
 import type { History } from '../../../simulator/checkers/history.ts'
 import { createHistoryProperty } from '../../../simulator/checkers/history-property.ts'
 import {
-  type Answer,
+  type CheckResult,
   createKindProperty,
   type Property,
   undecided,
@@ -31,7 +31,7 @@ const filterAnsweredSince = (history: History, start: Micros) =>
 /** `createChecker` is called once per run; the function it returns checks one result. */
 function definePerResultProperty(
   name: string,
-  createChecker: () => (request: SearchRequest, result: SearchResult) => Answer,
+  createChecker: () => (request: SearchRequest, result: SearchResult) => CheckResult,
 ): Property {
   return createHistoryProperty(name, (all) => {
     const check = createChecker()
@@ -155,7 +155,7 @@ export function createSearchProperties(
 ): SearchProperties {
   const defineComparison = (
     name: string,
-    check: (expected: readonly Hit[], request: SearchRequest, result: SearchResult) => Answer,
+    check: (expected: readonly Hit[], request: SearchRequest, result: SearchResult) => CheckResult,
   ) =>
     definePerResultProperty(name, () => {
       const cache = new Map<string, Hit[]>()

@@ -2,7 +2,7 @@
 // cost grows with the number of partitions.
 
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
-import type { Answer, NodeView, Property } from '../../../simulator/checkers/property.ts'
+import type { CheckResult, NodeView, Property } from '../../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
 import { increment } from '../../../simulator/data/collections.ts'
 import type { AttemptId } from '../../protocols/scheduling/state.ts'
@@ -25,8 +25,8 @@ import {
 
 function checkRunningApplications(
   { applications, outcomes }: SparkDriver,
-  check: (application: Application) => Answer,
-): Answer {
+  check: (application: Application) => CheckResult,
+): CheckResult {
   for (const application of Object.values(applications)) {
     const answer = outcomes.some(({ job }) => job === application.job) || check(application)
     if (answer !== true) return answer
@@ -48,7 +48,7 @@ function mapOutputsAreTracked(settings: SparkSettings): Property {
     const registered = new Map<number, (readonly [shuffle: number, Location])[]>()
     let lostWorkers = 0
 
-    function checkRemovals(application: Application, hasLostWorker: boolean): Answer {
+    function checkRemovals(application: Application, hasLostWorker: boolean): CheckResult {
       const before = registered.get(application.job) ?? []
       const after: [number, Location][] = []
       for (const [shuffle, outputs] of Object.entries(application.mapOutputs))
@@ -145,7 +145,7 @@ function reportsAreCounted(settings: SparkSettings): Property {
     const throwCounts = new Map<string, number>()
     const checkedSums = new Map<number, unknown>()
 
-    function checkSums({ job, sums, updates }: Application): Answer {
+    function checkSums({ job, sums, updates }: Application): CheckResult {
       if (checkedSums.get(job) === sums) return true
       checkedSums.set(job, sums)
       const zeros = sums.map(() => 0)
@@ -157,7 +157,7 @@ function reportsAreCounted(settings: SparkSettings): Property {
     }
 
     /** A partition that depends on chance needs an update, even empty, to replace an old one. */
-    function checkUpdates({ name, job, steps }: SparkTask, { updates }: TaskFacts): Answer {
+    function checkUpdates({ name, job, steps }: SparkTask, { updates }: TaskFacts): CheckResult {
       const application = (driver.state as SparkDriver).applications[job]
       if (application === undefined) return true
       const rdds = getRdds(application, settings)
@@ -170,7 +170,7 @@ function reportsAreCounted(settings: SparkSettings): Property {
       return omitted === undefined || `${name} reports no update for RDD ${omitted.rdd}`
     }
 
-    function checkLaunch(task: SparkTask): Answer {
+    function checkLaunch(task: SparkTask): CheckResult {
       const { name, attempt, job } = task
       tasks.set(attempt, task)
       const { scheduler, applications } = driver.state as SparkDriver

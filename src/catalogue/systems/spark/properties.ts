@@ -2,7 +2,7 @@
 
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
 import {
-  type Answer,
+  type CheckResult,
   type Property,
   toViolationMessage,
   type WatchedNodes,
@@ -234,7 +234,7 @@ export const everyApplicationSucceeds = createAllSucceedProperty(
 /** A custom property of each program's result and actions, evaluated once it has succeeded. */
 export function resultAtEnd<Result>(
   name: string,
-  predicate: (result: Result, actions: readonly EndedAction[], application: string) => Answer,
+  predicate: (result: Result, actions: readonly EndedAction[], application: string) => CheckResult,
 ): Property {
   return definePerItemProperty(
     name,

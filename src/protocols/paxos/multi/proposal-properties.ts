@@ -3,7 +3,7 @@
 
 import { addOnce, listIds } from '../../../problems/node-lists.ts'
 import {
-  type Answer,
+  type CheckResult,
   createKindProperty,
   createMemoryProperty,
   type Property,
@@ -72,7 +72,7 @@ function acceptedValuesAreKept(replicas: Deciders): Property {
     memory: () => ({}) as Record<string, ProposalHistory>,
     observer(nodes) {
       return (slots, state, { index }) => {
-        let result: Answer | null = null
+        let result: CheckResult | null = null
         for (const [slot, proposal] of Object.entries((state as MultiPaxosNode).accepted)) {
           slots[slot] ??= createProposalHistory()
           result = checkAcceptedProposal(slots[slot], proposal, index, nodes, replicas) ?? result

@@ -9,11 +9,11 @@
 
 import type { Ctx } from '../context.ts'
 import { getCurrentConfiguration } from '../log.ts'
-import type { Leader, Progress, Server } from '../state.ts'
+import type { Leader, Progress, RaftServer } from '../state.ts'
 
 /** Called when a server refuses a request of `round` that follows an entry it has acknowledged. */
 export function detectLostLog(
-  server: Server,
+  server: RaftServer,
   leader: Leader,
   progress: Progress,
   round: number,

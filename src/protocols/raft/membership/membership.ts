@@ -8,7 +8,7 @@ import type { Ctx } from '../context.ts'
 import { getCurrentConfiguration } from '../log.ts'
 import { becomeFollower } from '../roles.ts'
 import { appendAndSend } from '../sending.ts'
-import { findProgress, type Leader, type Server } from '../state.ts'
+import { findProgress, type Leader, type RaftServer } from '../state.ts'
 import {
   type ChangeId,
   type Configuration,
@@ -57,7 +57,7 @@ function refuseChange(leader: Leader, reason: string, ctx: Ctx): void {
 }
 
 /** Refuses a change whose new servers, or half of its members, stay silent (dissertation §4.2.1). */
-export function checkPendingChange(server: Server, leader: Leader, ctx: Ctx): void {
+export function checkPendingChange(server: RaftServer, leader: Leader, ctx: Ctx): void {
   if (leader.change === null) return
   const { members } = leader.change
   const { voters, outgoing } = getCurrentConfiguration(server)
@@ -83,7 +83,7 @@ function hasResponded(leader: Leader, id: NodeId, ctx: Ctx): boolean {
  * whether it appended an entry. A leader also completes a joint configuration that another began
  * (§6).
  */
-export function advanceMembershipChange(server: Server, leader: Leader, ctx: Ctx): boolean {
+export function advanceMembershipChange(server: RaftServer, leader: Leader, ctx: Ctx): boolean {
   const { rules } = ctx.options
   if (server.configurationIndex > server.commitIndex) return false
   const current = getCurrentConfiguration(server)
@@ -115,7 +115,7 @@ export function advanceMembershipChange(server: Server, leader: Leader, ctx: Ctx
  * deduplication) always ends with a configuration that records it, even if the members already
  * match, because a deposed leader could not commit that entry.
  */
-function planConfiguration(server: Server, leader: Leader, ctx: Ctx): Configuration | null {
+function planConfiguration(server: RaftServer, leader: Leader, ctx: Ctx): Configuration | null {
   const current = getCurrentConfiguration(server)
   const { change, refusals, transfer } = leader
   if (refusals !== undefined) {
@@ -166,7 +166,7 @@ const catchUpRounds = 10
  * which shows that it keeps up.
  */
 function hasCaughtUp(
-  { commitIndex, configurationIndex }: Server,
+  { commitIndex, configurationIndex }: RaftServer,
   leader: Leader,
   learner: string,
 ): boolean {

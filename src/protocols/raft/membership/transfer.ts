@@ -5,14 +5,14 @@
 import type { Ctx } from '../context.ts'
 import { getConfigurationAsOf, getCurrentConfiguration, lastIndex } from '../log.ts'
 import { type AdministratorResponse, noTakeover, noVote } from '../messages.ts'
-import { findProgress, type Leader, type Server } from '../state.ts'
+import { findProgress, type Leader, type RaftServer } from '../state.ts'
 import { isTransferRecorded, isVoter } from './configuration.ts'
 
 /**
  * Sends TimeoutNow once the transfer target has the whole log, and records that in `isAsked`. No
  * new commands are accepted meanwhile.
  */
-export function advanceLeadershipTransfer(server: Server, leader: Leader, ctx: Ctx): void {
+export function advanceLeadershipTransfer(server: RaftServer, leader: Leader, ctx: Ctx): void {
   const { transfer } = leader
   if (transfer === null || transfer.isAsked || isAwaitingCommit(server, leader)) return
   const { to, id } = transfer
@@ -26,7 +26,7 @@ export function advanceLeadershipTransfer(server: Server, leader: Leader, ctx: C
   }
 }
 
-function isAwaitingCommit(server: Server, { transfer }: Leader): boolean {
+function isAwaitingCommit(server: RaftServer, { transfer }: Leader): boolean {
   const id = transfer?.id
   return (
     id !== undefined && !isTransferRecorded(getConfigurationAsOf(server, server.commitIndex), id)
@@ -34,7 +34,7 @@ function isAwaitingCommit(server: Server, { transfer }: Leader): boolean {
 }
 
 /** The target did not take over in time, so the transfer is aborted. */
-export function handleTransferTimeout(server: Server, ctx: Ctx): void {
+export function handleTransferTimeout(server: RaftServer, ctx: Ctx): void {
   const { role } = server
   if (role.type !== 'leader' || role.transfer === null) return
   endTransfer(

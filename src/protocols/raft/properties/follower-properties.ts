@@ -10,7 +10,7 @@ import { findLatestConfigurationIndex, getLogEnd, lastIndex, lastTerm, termAt } 
 import type { LogEnd } from '../messages.ts'
 import { raft } from '../raft.ts'
 import { rules } from '../rules.ts'
-import type { Server } from '../state.ts'
+import type { RaftServer } from '../state.ts'
 import { createServerChangeDetector, createVoteChangeDetector, dirtyBits } from './server-view.ts'
 
 /**
@@ -45,7 +45,7 @@ export const votesAreForCurrentLogs: Property = {
  * Returns the end of a server's log when it became a candidate in its term, or `null` if that is no
  * longer known.
  */
-function getLogEndAtElection(server: Server): LogEnd | null {
+function getLogEndAtElection(server: RaftServer): LogEnd | null {
   const { role } = server
   if (role.type === 'candidate') return getLogEnd(server)
   if (role.type !== 'leader') return null

@@ -11,7 +11,7 @@ import { isMajority } from '../membership/configuration.ts'
 import type { Settings } from '../options.ts'
 import { raft } from '../raft.ts'
 import { hasLease } from '../reads.ts'
-import type { Leader, Server } from '../state.ts'
+import type { Leader, RaftServer } from '../state.ts'
 import { latestConfigurationIsUsed, votesAreForCurrentLogs } from './follower-properties.ts'
 import {
   leadersAreMembers,
@@ -52,7 +52,7 @@ export const noVoteDuringLease = alwaysWithMemory(
 )
 
 /** No server would serve a read under its lease once another has led a later term (§6.4.1). */
-export const leaseEndsBeforeElection = createLeaseInvariant<Server, Settings, number>(
+export const leaseEndsBeforeElection = createLeaseInvariant<RaftServer, Settings, number>(
   'no lease outlasts an election',
   raft,
   {
@@ -70,7 +70,7 @@ export const leaseEndsBeforeElection = createLeaseInvariant<Server, Settings, nu
  * that a majority sent after the read (dissertation §6.4, step 3). It reads messages, so `verify`
  * does not support it.
  */
-export const readsAreConfirmed: Property = createReadInvariant<Server, Settings>(raft, {
+export const readsAreConfirmed: Property = createReadInvariant<RaftServer, Settings>(raft, {
   needsQuorum: ({ state, options }) => state.role.type === 'leader' && options.reads !== 'lease',
   isAhead: (peer, leader) => peer.currentTerm > leader.currentTerm,
   isQuorum: (servers, leader) => isMajority(getCurrentConfiguration(leader), servers),

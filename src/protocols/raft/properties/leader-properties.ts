@@ -13,7 +13,7 @@ import {
 import { configurationAt, getCurrentConfiguration, termAt } from '../log.ts'
 import { isMajority, isVoter } from '../membership/configuration.ts'
 import { raft } from '../raft.ts'
-import type { Server } from '../state.ts'
+import type { RaftServer } from '../state.ts'
 import { createServerChangeDetector, dirtyBits, onLeader } from './server-view.ts'
 
 /** A server becomes leader only with votes from a majority of distinct servers (Figure 2, §5.2). */
@@ -30,7 +30,7 @@ export const leadersHaveVotes: Property = {
         if (role.type !== 'leader' || ledTerms[index] === currentTerm) return null
         ledTerms[index] = currentTerm
         // A server that is now in a later term may have voted for this leader earlier.
-        const mayHaveVoted = ({ state: other }: NodeView<Server>) =>
+        const mayHaveVoted = ({ state: other }: NodeView<RaftServer>) =>
           other.currentTerm > currentTerm ||
           (other.currentTerm === currentTerm && other.votedFor === id)
         const voters = servers.filter(mayHaveVoted).map((voter) => voter.id)
@@ -147,7 +147,11 @@ export const majoritiesCommit: Property = {
  * Returns the servers that have the leader's entry at `index`, or may have had it before a later
  * term or a snapshot.
  */
-function findPossibleHolders(index: number, leader: Server, servers: readonly NodeView<Server>[]) {
+function findPossibleHolders(
+  index: number,
+  leader: RaftServer,
+  servers: readonly NodeView<RaftServer>[],
+) {
   const term = termAt(leader, index)
   return servers.flatMap(({ id, state }) => {
     const mayHaveHad =

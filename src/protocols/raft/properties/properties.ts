@@ -13,7 +13,7 @@ import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory
 import { type EventuallyOptions, eventually } from '../../../simulator/checkers/eventually.ts'
 import { listMissingFollowers } from '../../../simulator/checkers/healthy-nodes.ts'
 import {
-  type Answer,
+  type CheckResult,
   createKindProperty,
   createMemoryProperty,
   filterByKind,
@@ -26,7 +26,7 @@ import type { NodeId, NodeKind } from '../../../simulator/node/context.ts'
 import { entryAt, getCurrentConfiguration, lastIndex, lastTerm, termAt } from '../log.ts'
 import { isMajority, listServers } from '../membership/configuration.ts'
 import { raft } from '../raft.ts'
-import type { Server } from '../state.ts'
+import type { RaftServer } from '../state.ts'
 import { withSeparateGroupsHint } from './separate-groups.ts'
 import {
   createLogComparison,
@@ -46,7 +46,7 @@ function createServerInvariant<Memory extends object>(
   name: string,
   reads: number,
   createMemory: () => Memory,
-  observe: (memory: Memory, server: RaftState, node: NodeView<RaftState>) => Answer,
+  observe: (memory: Memory, server: RaftState, node: NodeView<RaftState>) => CheckResult,
 ): Property {
   return {
     ...alwaysWithMemory(name, kind, createMemory, observe),
@@ -196,7 +196,7 @@ function matchEntry(
   index: number,
   entry: Entry,
   copy?: (entry: Entry) => Entry,
-): Answer {
+): CheckResult {
   const previous = termAt(server, index - 1) ?? null
   const termEntries = (entries[entry.term] ??= [])
   const first = (termEntries[index] ??= { entry: copy?.(entry) ?? entry, previous, by: id })
@@ -238,7 +238,7 @@ function createLeaderCompleteness(kind: NodeKind<RaftState>): Property {
         return (memory, leader, node) => {
           const { currentTerm, commitIndex } = leader
           if (!isLeader(leader)) return null
-          let result: Answer | null = null
+          let result: CheckResult | null = null
           if (memory.elected[node.index] !== currentTerm) {
             memory.elected[node.index] = currentTerm
             result = checkHasCommittedEntry(node.id, leader, memory.committed)
@@ -273,7 +273,7 @@ function checkHasCommittedEntry(
   id: NodeId,
   state: RaftState,
   committed: LastCommitted,
-): Answer | null {
+): CheckResult | null {
   if (!isLeader(state) || state.currentTerm <= committed.inTerm) return null
   return (
     hasEntry(state, committed) ||
@@ -398,7 +398,7 @@ export function leaderIsElected(options: EventuallyOptions = {}): Property {
     'a leader is elected',
     raft,
     (_servers, nodes) => {
-      const isSupportedLeader = ({ id, up, state }: NodeView<Server>) =>
+      const isSupportedLeader = ({ id, up, state }: NodeView<RaftServer>) =>
         up &&
         state.role.type === 'leader' &&
         isMajority(getCurrentConfiguration(state), listSupporters(id, state, nodes))
@@ -449,8 +449,8 @@ export function everyServerCatchesUp(options: EventuallyOptions = {}): Property 
 
 function listSupporters(
   leader: NodeId,
-  { currentTerm }: Server,
-  nodes: readonly NodeView<Server>[],
+  { currentTerm }: RaftServer,
+  nodes: readonly NodeView<RaftServer>[],
 ): NodeId[] {
   return nodes.flatMap(({ id, up, state }) => {
     const follows = state.role.type === 'follower' && state.role.leader === leader

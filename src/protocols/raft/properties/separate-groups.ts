@@ -7,14 +7,14 @@ import { filterByKind, type NodeView, type Property } from '../../../simulator/c
 import { equal } from '../../../simulator/data/equal.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { raft } from '../raft.ts'
-import type { Server } from '../state.ts'
+import type { RaftServer } from '../state.ts'
 
 /** Makes a run's failure say so if two of the servers that it checks start with disjoint members. */
 export function withSeparateGroupsHint(property: Property): Property {
   return withFailureHint(property, (nodes) => describeSeparateGroups(filterByKind(nodes, raft)))
 }
 
-function describeSeparateGroups(servers: readonly NodeView<Server>[]): string | null {
+function describeSeparateGroups(servers: readonly NodeView<RaftServer>[]): string | null {
   const groups: { id: NodeId; members: readonly NodeId[] }[] = []
   for (const { id, state } of servers) {
     const members = state.snapshot.configuration.voters

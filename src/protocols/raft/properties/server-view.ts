@@ -1,6 +1,6 @@
 import type { NodeView } from '../../../simulator/checkers/property.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
-import type { News } from '../../../simulator/node/instance/dirty-tracker.ts'
+import type { DirtyTracker } from '../../../simulator/node/instance/dirty-tracker.ts'
 import { type LogView, lastIndex, lastTerm } from '../log.ts'
 
 /**
@@ -37,7 +37,7 @@ export const onLeader = (bits: number): number => bits << 4
  * Detects changes to the fields that the Figure 3 properties read, so that events such as most
  * heartbeats need no check. Only the end of the log is compared; log matching covers the rest.
  */
-export function createServerChangeDetector(): News {
+export function createServerChangeDetector(): DirtyTracker {
   let term = -1
   let commitIndex = -1
   let lastApplied = -1
@@ -72,7 +72,7 @@ export function createServerChangeDetector(): News {
 }
 
 /** Detects changes to `currentTerm` and `votedFor`. */
-export function createVoteChangeDetector(): News {
+export function createVoteChangeDetector(): DirtyTracker {
   let term = -1
   let vote: NodeId | null = null
 

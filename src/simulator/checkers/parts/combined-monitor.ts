@@ -1,7 +1,7 @@
 import { getOrCreate, sumBy } from '../../data/collections.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { Delivery, Output, Send } from '../../node/effects.ts'
-import type { News } from '../../node/instance/dirty-tracker.ts'
+import type { DirtyTracker } from '../../node/instance/dirty-tracker.ts'
 import {
   type Ending,
   type NodeView,
@@ -19,7 +19,7 @@ export class InnerMonitor {
   readonly group: string
   /** The number of checks skipped because nothing had changed. They count as passed checks. */
   skippedChecks = 0
-  private readonly changeDetectors = new Map<NodeView, News>()
+  private readonly changeDetectors = new Map<NodeView, DirtyTracker>()
 
   constructor(property: Property, nodes: WatchedNodes, group = '') {
     this.property = property

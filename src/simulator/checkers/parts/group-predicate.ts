@@ -1,6 +1,6 @@
 import { getOrCreate } from '../../data/collections.ts'
 import {
-  type Answer,
+  type CheckResult,
   type GroupPredicate,
   toViolationMessage,
   type WatchedNodes,
@@ -10,11 +10,11 @@ import type { PartGroups } from './groups.ts'
 
 /** Binds the predicate of a rule to each group on first use. */
 export function createGroupPredicate(
-  rule: { begin(nodes: WatchedNodes): () => Answer },
+  rule: { begin(nodes: WatchedNodes): () => CheckResult },
   groups: PartGroups,
   usage = { isExercised: false },
 ): GroupPredicate {
-  const evaluators = new Map<string, () => Answer>()
+  const evaluators = new Map<string, () => CheckResult>()
   return {
     listPresent: () => groups.listPresent(),
     check(group) {

@@ -4,7 +4,7 @@ import type { Micros } from '../../kernel/time.ts'
 import type { NodeKind } from '../../node/context.ts'
 import { invalid } from '../../options/messages.ts'
 import {
-  type Answer,
+  type CheckResult,
   type NodeView,
   type Property,
   type Rule,
@@ -239,7 +239,7 @@ function liftRule(rule: Rule, type: Property['type'], scope: PropertyScope): Rul
           const observers = new Map<string, ReturnType<typeof rule.observer>>()
           return (memory, _state, node) => {
             const memories = memory as Record<string, object>
-            let combined: Answer | null = null
+            let combined: CheckResult | null = null
             for (const { group, view } of groups.listMembers(node)) {
               const observe = getOrCreate(observers, group, () =>
                 rule.observer(groups.getNodes(group)),

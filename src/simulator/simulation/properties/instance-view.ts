@@ -3,7 +3,7 @@ import { createFieldExposer } from '../../checkers/guards/node-view-fields.ts'
 import { nodeViewGuard } from '../../checkers/guards/node-view-guard.ts'
 import type { ClockReading } from '../../checkers/property.ts'
 import type { Micros } from '../../kernel/time.ts'
-import type { News as DirtyTracker } from '../../node/instance/dirty-tracker.ts'
+import type { DirtyTracker } from '../../node/instance/dirty-tracker.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import type { SubscriberGroup } from './subscriber-groups.ts'
 

@@ -1,5 +1,5 @@
 import { mapPacked } from '../../kernel/map-packed.ts'
-import type { News as DirtyTracker } from '../../node/instance/dirty-tracker.ts'
+import type { DirtyTracker } from '../../node/instance/dirty-tracker.ts'
 import type { TrackedProperty } from './tracked-property.ts'
 
 /**

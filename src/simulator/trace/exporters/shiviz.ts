@@ -4,7 +4,7 @@ import { describeEvent } from '../transcript.ts'
 import { environmentLane, getLane } from './lane.ts'
 
 /** The regular expression that ShiViz needs to parse these logs; it is ShiViz's default. */
-export const shivizParser = '(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})'
+const shivizParser = '(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})'
 
 /**
  * Exports a trace as a ShiViz log (bestchai.bitbucket.io/shiviz): the parser expression, an empty

@@ -1,5 +1,5 @@
 import {
-  type Answer,
+  type CheckResult,
   type NodeView,
   type Property,
   type Rule,
@@ -41,7 +41,7 @@ export class PropertyMemory implements CallLog {
   isGlobalUpdate = false
 
   private readonly views: StateViews
-  private readonly observe: (memory: object, state: unknown, node: NodeView) => Answer | null
+  private readonly observe: (memory: object, state: unknown, node: NodeView) => CheckResult | null
   private readonly observesNode: readonly boolean[]
   /** From a memory and a local state to a result, or to `dependsOnOthers`. */
   private readonly resultCache = new PairTable()

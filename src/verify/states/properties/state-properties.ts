@@ -1,5 +1,5 @@
 import {
-  type Answer,
+  type CheckResult,
   type GroupPredicate,
   type Property,
   requireAnswer,
@@ -29,7 +29,7 @@ const recentCount = 1 << 11
  */
 export class StateProperty implements CallLog {
   readonly name: string
-  private readonly evaluate: () => Answer
+  private readonly evaluate: () => CheckResult
   /** Resolves a node's entry in a vector (an encoded global state) to that node's state. */
   private readonly configurations: Configurations
   private readonly views: StateViews
@@ -52,7 +52,7 @@ export class StateProperty implements CallLog {
     name: string,
     kinds: readonly string[] | null,
     configurations: Configurations,
-    createEvaluator: (views: StateViews) => () => Answer,
+    createEvaluator: (views: StateViews) => () => CheckResult,
   ) {
     this.name = name
     // Zeroed memory would match the key 0. This low half belongs in another entry.

@@ -1,5 +1,5 @@
 import type { Message } from '../../../protocols/raft/messages.ts'
-import { findProgress, type Server } from '../../../protocols/raft/state.ts'
+import { findProgress, type RaftServer } from '../../../protocols/raft/state.ts'
 import { sortBy } from '../../../simulator/data/collections.ts'
 import { LogBoxes, type LogRow } from '../../views/shared/log-boxes.tsx'
 import type { ViewedNode } from '../../views/shared/protocol-view.ts'
@@ -7,7 +7,7 @@ import { listVoters, toLogRow } from '../../views/shared/raft-log.ts'
 import { StateGrid } from '../../views/shared/state-grid.tsx'
 import type { ProtocolDrawing } from './protocol-drawing.ts'
 
-export const raftDrawing: ProtocolDrawing<Server, Message> = {
+export const raftDrawing: ProtocolDrawing<RaftServer, Message> = {
   kinds: ['raft'],
   legend: "Numbers and colours: terms. Dots: a candidate's votes.",
   describeNode({ state }) {
@@ -55,7 +55,10 @@ export const raftDrawing: ProtocolDrawing<Server, Message> = {
 }
 
 /** Adds the progress known to the leader of the server's term, or else to the latest leader. */
-function toRowWithProgress(node: ViewedNode<Server>, nodes: readonly ViewedNode<Server>[]): LogRow {
+function toRowWithProgress(
+  node: ViewedNode<RaftServer>,
+  nodes: readonly ViewedNode<RaftServer>[],
+): LogRow {
   const row = toLogRow(node)
   const leaders = sortBy(
     nodes.filter(({ up, state }) => up && state.role.type === 'leader'),

@@ -1,12 +1,12 @@
-import type { Server } from '../../../protocols/raft/state.ts'
+import type { RaftServer } from '../../../protocols/raft/state.ts'
 import type { NodeStatus } from '../../../simulator/trace/node-status.ts'
 
 /**
  * The Raft servers nested in a node's state under `name`. `parts` holds a node's nested protocols,
  * by name and then by instance id.
  */
-export function getNestedRaftServers(state: unknown, name: string): Server[] {
-  const { parts } = state as { parts: Record<string, Record<string, { state: Server }>> }
+export function getNestedRaftServers(state: unknown, name: string): RaftServer[] {
+  const { parts } = state as { parts: Record<string, Record<string, { state: RaftServer }>> }
   return Object.values(parts[name]!).map((part) => part.state)
 }
 

@@ -1,9 +1,9 @@
-import type { Server } from '../../../protocols/raft/state.ts'
+import type { RaftServer } from '../../../protocols/raft/state.ts'
 import { shortJson } from '../../../simulator/trace/short-json.ts'
 import type { LogRow } from './log-boxes.tsx'
 import type { ViewedNode } from './protocol-view.ts'
 
-export function toLogRow({ id, up, state }: ViewedNode<Server>): LogRow {
+export function toLogRow({ id, up, state }: ViewedNode<RaftServer>): LogRow {
   const { log, snapshot, commitIndex, currentTerm, votedFor, role } = state
   const vote = votedFor === null ? '' : `, voted for ${votedFor}`
   return {
@@ -23,11 +23,11 @@ export function toLogRow({ id, up, state }: ViewedNode<Server>): LogRow {
   }
 }
 
-export function listVoters({ log, snapshot }: Server): readonly string[] {
+export function listVoters({ log, snapshot }: RaftServer): readonly string[] {
   return (log.findLast((entry) => entry.type === 'configuration') ?? snapshot).configuration.voters
 }
 
-function formatVotes(role: Server['role']): string {
+function formatVotes(role: RaftServer['role']): string {
   return role.type === 'candidate' || role.type === 'preCandidate'
     ? `, has votes of ${role.votes.join(' ')}`
     : ''

@@ -1,7 +1,7 @@
 // Invariants of the coordinator of plain reads and writes. A request's record is changed in place,
 // so a reference to it still shows the replies that were counted after the request has ended.
 
-import type { Answer } from '../../../../simulator/checkers/property.ts'
+import type { CheckResult } from '../../../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../../../simulator/checkers/send-property.ts'
 import { equal } from '../../../../simulator/data/equal.ts'
 import type { NodeId } from '../../../../simulator/node/context.ts'
@@ -22,7 +22,7 @@ interface OpenRequest {
   readonly repairs: Map<string, Row>
 }
 
-function checkWrite(server: Server, request: WriteRequest, { replies }: OpenRequest): Answer {
+function checkWrite(server: Server, request: WriteRequest, { replies }: OpenRequest): CheckResult {
   const { key, consistency, acknowledgedBy } = request
   const holders = acknowledgedBy.filter((node) => replies.some((reply) => reply.node === node))
   return (
@@ -36,7 +36,7 @@ function checkRead(
   { key, consistency, responses, repaired }: ReadRequest,
   { replies }: OpenRequest,
   columns: Columns,
-): Answer {
+): CheckResult {
   const result = repaired?.row ?? Object.values(responses).find(({ row }) => row !== null)?.row
   if (!result || !equal(liveColumns(result), columns))
     return `${server.id} returns columns of ${key} that are not those of its replicas`
@@ -60,7 +60,7 @@ function checkRead(
 }
 
 /** A write ends with a hint for each replica that missed it, unless that is down for too long. */
-function checkHints({ id, state, options }: Server, request: WriteRequest): Answer {
+function checkHints({ id, state, options }: Server, request: WriteRequest): CheckResult {
   const { key, sentTo, acknowledgedBy, hintedFor } = request
   const missed = sentTo.find(
     (node) =>

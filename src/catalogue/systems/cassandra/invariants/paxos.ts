@@ -1,7 +1,7 @@
 // Invariants of the messages of lightweight transactions, checked against a record of each ballot.
 
 import { type Ballot, compareBallots } from '../../../../protocols/paxos/ballot.ts'
-import type { Answer } from '../../../../simulator/checkers/property.ts'
+import type { CheckResult } from '../../../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../../../simulator/checkers/send-property.ts'
 import { equal } from '../../../../simulator/data/equal.ts'
 import { formatValue } from '../../../../simulator/data/format.ts'
@@ -51,7 +51,7 @@ function isQuorum(
 }
 
 /** A proposal needs a quorum of promises, and first completes the previous write. */
-function checkProposal(server: Server, request: PaxosRequest, record: BallotRecord): Answer {
+function checkProposal(server: Server, request: PaxosRequest, record: BallotRecord): CheckResult {
   const { id } = server
   const { key, promisedBy, proposal } = record
   if (!isQuorum(server, request, Object.keys(request.promises), promisedBy))
@@ -71,7 +71,7 @@ function checkProposal(server: Server, request: PaxosRequest, record: BallotReco
 }
 
 /** A compare-and-set writes, and says so, exactly if its whole condition matches what it read. */
-function checkCondition({ id }: Server, request: PaxosRequest, { row }: Proposal): Answer {
+function checkCondition({ id }: Server, request: PaxosRequest, { row }: Proposal): CheckResult {
   const { statement, result } = request
   if (statement.type !== 'update' || result?.type !== 'compared') return true
   const matches = Object.entries(statement.if!).every(([column, expected]) =>
@@ -89,7 +89,7 @@ function checkPromise(
   promise: Messages['paxosPromise'],
   key: string,
   previous: Ballot | undefined,
-): Answer {
+): CheckResult {
   const { ballot, accepted, committed } = promise
   const registers = getField(state.paxos, key)
   if (compareBallots(registers?.promised ?? null, ballot) < 0)
@@ -124,7 +124,7 @@ export const transactionsFollowPaxos = createSendProperty<CassandraMessage>(
       [...servers.keys()].map((id) => [id, new Map<string, PaxosRequest>()]),
     )
 
-    const onPrepare = ({ id, state }: Server, message: Messages['paxosPrepare']): Answer => {
+    const onPrepare = ({ id, state }: Server, message: Messages['paxosPrepare']): CheckResult => {
       const { ballot, key, epoch } = message
       const name = formatBallot(ballot)
       const record = records.get(name)
@@ -142,7 +142,7 @@ export const transactionsFollowPaxos = createSendProperty<CassandraMessage>(
       )
     }
 
-    const onResponse = (server: Server): Answer | null => {
+    const onResponse = (server: Server): CheckResult | null => {
       const ended = [...proposing.get(server.id)!].filter(
         ([name]) => !(name in server.state.requests),
       )
@@ -160,7 +160,7 @@ export const transactionsFollowPaxos = createSendProperty<CassandraMessage>(
       server: Server,
       message: Messages['paxosPromise' | 'paxosAccepted' | 'paxosRejected' | 'paxosCommitted'],
       record: BallotRecord,
-    ): Answer => {
+    ): CheckResult => {
       const { id, state } = server
       const { key, proposal } = record
       const epoch = getEpoch(state)

@@ -1,6 +1,6 @@
 // Invariants of a replica's storage: its rows and hints, and the replies that vouch for them.
 
-import type { Answer, Property } from '../../../../simulator/checkers/property.ts'
+import type { CheckResult, Property } from '../../../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../../../simulator/checkers/send-property.ts'
 import { equal } from '../../../../simulator/data/equal.ts'
 import { getField } from '../../../../simulator/data/kind.ts'
@@ -14,7 +14,12 @@ import { findLayout } from '../state.ts'
 import { covers, getEpoch, getRow, indexServers, type Server } from './specification.ts'
 
 /** Checks the change of a row that no longer covers its earlier version. */
-function checkLoss(server: Server, key: string, before: Row, servers: Iterable<Server>): Answer {
+function checkLoss(
+  server: Server,
+  key: string,
+  before: Row,
+  servers: Iterable<Server>,
+): CheckResult {
   const { id, state, options } = server
   if (!covers(getRow(state, key), withoutTombstones(before) ?? emptyRow))
     return `${id} has lost a value of ${key}`
@@ -110,7 +115,7 @@ export const replicasStoreWhatTheyAcknowledge = createSendProperty<CassandraMess
     const acknowledgedHints = new Set<string>()
     const lastEpochs = new Map<NodeId, number>()
 
-    const checkHint = ({ id, state }: Server, hint: Messages['hint']): Answer => {
+    const checkHint = ({ id, state }: Server, hint: Messages['hint']): CheckResult => {
       const name = `${id} ${hint.hint}`
       if (!equal(hints.get(name) ?? hint, hint)) return `${id} has changed the hint ${hint.hint}`
       hints.set(name, hint)
@@ -120,7 +125,10 @@ export const replicasStoreWhatTheyAcknowledge = createSendProperty<CassandraMess
         `${id} sends the hint ${hint.hint}, which it does not store`
       )
     }
-    const checkStored = ({ id, state }: Server, { key, row }: { key: string; row: Row }): Answer =>
+    const checkStored = (
+      { id, state }: Server,
+      { key, row }: { key: string; row: Row },
+    ): CheckResult =>
       // A ring change may have dropped the key since.
       getEpoch(state) !== lastEpochs.get(id) ||
       covers(getRow(state, key), row) ||

@@ -2,7 +2,7 @@
 // is its progress.
 
 import { compareBallots } from '../../../../protocols/paxos/ballot.ts'
-import type { Answer } from '../../../../simulator/checkers/property.ts'
+import type { CheckResult } from '../../../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../../../simulator/checkers/send-property.ts'
 import { appendTo } from '../../../../simulator/data/collections.ts'
 import { equal } from '../../../../simulator/data/equal.ts'
@@ -22,7 +22,7 @@ import { covers, getEpoch, getRow, indexServers, type Server } from './specifica
 type Stream = Messages['stream']
 
 /** A stream has the row and Paxos state of each key that its sender loses to its recipient. */
-function checkComplete({ id, state }: Server, to: NodeId, stream: Stream): Answer {
+function checkComplete({ id, state }: Server, to: NodeId, stream: Stream): CheckResult {
   const { old, next } = findLayout(state.ring)!
   const missing = [...Object.keys(state.rows), ...Object.keys(state.paxos)].find((key) => {
     const [before, after] = [old.replicas(key), next.replicas(key)]
@@ -66,7 +66,7 @@ export const ringChangesAreOrdered = createSendProperty<CassandraMessage>(
     const storedStreams = new Set<string>()
     let latest: Ring | null = null
 
-    const checkKnown = ({ epoch, members }: Ring): Answer => {
+    const checkKnown = ({ epoch, members }: Ring): CheckResult => {
       const unaware = members.find(
         (id) => servers.has(id) && getEpoch(servers.get(id)!.state) < epoch,
       )
@@ -74,7 +74,7 @@ export const ringChangesAreOrdered = createSendProperty<CassandraMessage>(
         unaware === undefined || `a ring change goes on, though ${unaware} lacks epoch ${epoch}`
       )
     }
-    const checkStored = ({ id, state }: Server, sender: NodeId, epoch: number): Answer => {
+    const checkStored = ({ id, state }: Server, sender: NodeId, epoch: number): CheckResult => {
       const name = `${epoch} ${sender} ${id}`
       if (storedStreams.has(name)) return true
       storedStreams.add(name)
@@ -83,7 +83,7 @@ export const ringChangesAreOrdered = createSendProperty<CassandraMessage>(
         `${id} has not stored the stream of ${sender}`
       )
     }
-    const checkStep = (ring: Ring, next: Ring): Answer => {
+    const checkStep = (ring: Ring, next: Ring): CheckResult => {
       const { epoch, members, moving } = ring
       if (moving === null)
         return (

@@ -5,7 +5,7 @@ import { alwaysWithMemory } from '../../../../simulator/checkers/always-with-mem
 import { createEndOfRunProperty } from '../../../../simulator/checkers/end-of-run.ts'
 import { isHealthy } from '../../../../simulator/checkers/healthy-nodes.ts'
 import {
-  type Answer,
+  type CheckResult,
   filterByKind,
   type Property,
 } from '../../../../simulator/checkers/property.ts'
@@ -82,7 +82,12 @@ export const acceptorsKeepPromises = alwaysWithMemory(
  */
 function createMemberProperty(
   name: string,
-  check: (state: CassandraNode, id: string, running: ReadonlySet<string>, ring: Ring) => Answer,
+  check: (
+    state: CassandraNode,
+    id: string,
+    running: ReadonlySet<string>,
+    ring: Ring,
+  ) => CheckResult,
 ): Property {
   return createEndOfRunProperty(name, (nodes) => {
     const servers = filterByKind(nodes, cassandra)

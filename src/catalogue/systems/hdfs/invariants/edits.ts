@@ -1,7 +1,7 @@
 // A white-box invariant of the namespace. It replays each Active's edits on a copy of the namespace,
 // and checks every edit against the state that precedes it.
 
-import type { Answer, NodeView } from '../../../../simulator/checkers/property.ts'
+import type { CheckResult, NodeView } from '../../../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../../../simulator/checkers/send-property.ts'
 import { clone } from '../../../../simulator/data/clone.ts'
 import { equal } from '../../../../simulator/data/equal.ts'
@@ -117,7 +117,7 @@ export const editsAreValid = createSendProperty<HdfsMessage>(
         : null
     }
 
-    function checkActive(id: NodeId, state: NameNode): Answer {
+    function checkActive(id: NodeId, state: NameNode): CheckResult {
       const { epoch, namespace, recoveries } = state
       if (replays.get(id)?.epoch !== epoch)
         replays.set(id, { epoch, namespace: clone(namespace), recoveryIds: new Map() })

@@ -2,7 +2,7 @@
 // have made durable before it acts.
 
 import {
-  type Answer,
+  type CheckResult,
   filterByKind,
   type NodeView,
 } from '../../../../simulator/checkers/property.ts'
@@ -115,7 +115,7 @@ export const repliesAreDurable = createSendProperty<HdfsMessage>(
     const activeEpochs = new Set<number>()
     let order = 0
 
-    function checkReply(from: NodeId, { client, id }: Messages['nameNodeReply']): Answer {
+    function checkReply(from: NodeId, { client, id }: Messages['nameNodeReply']): CheckResult {
       const call = calls.get(`${client} ${id}`)
       if (call === undefined) return true
       const confirmed = journals.filter(
@@ -138,7 +138,7 @@ export const repliesAreDurable = createSendProperty<HdfsMessage>(
       return isDurable || `${from} answers ${call.type} of ${client} before that is durable`
     }
 
-    function checkTakeover(id: NodeId, epoch: number): Answer {
+    function checkTakeover(id: NodeId, epoch: number): CheckResult {
       if (activeEpochs.has(epoch)) return `${id} is the second Active of epoch ${epoch}`
       activeEpochs.add(epoch)
       const promised = journals.filter(({ state }) => state.promisedEpoch >= epoch)

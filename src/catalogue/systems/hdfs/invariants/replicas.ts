@@ -2,7 +2,7 @@
 // event, so their cost per event grows with the number of replicas.
 
 import {
-  type Answer,
+  type CheckResult,
   filterByKind,
   type NodeView,
 } from '../../../../simulator/checkers/property.ts'
@@ -176,7 +176,11 @@ export const servedRecordsAreValid = createSendProperty<HdfsMessage>(
     const accepted = new Set<Connection>()
     const visibleMax = new Map<BlockId, number>()
 
-    function checkRead(node: NodeId, reader: NodeId, { packets }: Messages['blockData']): Answer {
+    function checkRead(
+      node: NodeId,
+      reader: NodeId,
+      { packets }: Messages['blockData'],
+    ): CheckResult {
       const read = reads.get(`${reader} ${node}`)
       // A response does not name its block, so it can be matched only to a single request.
       if (read === undefined) return true

@@ -1,7 +1,7 @@
 import { createEndOfRunProperty } from '../../../../simulator/checkers/end-of-run.ts'
 import { createHealthCheck } from '../../../../simulator/checkers/healthy-nodes.ts'
 import {
-  type Answer,
+  type CheckResult,
   filterByKind,
   type Property,
 } from '../../../../simulator/checkers/property.ts'
@@ -31,7 +31,7 @@ interface FinalState {
  */
 function createFinalStateProperty(
   name: string,
-  predicate: (finalState: FinalState) => Answer,
+  predicate: (finalState: FinalState) => CheckResult,
 ): Property {
   return createEndOfRunProperty(name, (nodes) => {
     const actives = filterByKind(nodes, nameNode).filter(({ state }) => state.role === 'active')

@@ -2,7 +2,7 @@
 
 import { alwaysStep } from '../../../../simulator/checkers/always-step.ts'
 import {
-  type Answer,
+  type CheckResult,
   createMemoryProperty,
   filterByKind,
   type NodeView,
@@ -32,7 +32,7 @@ function createAuditLogProperty<Memory>(
     entry: AuditedNode['audit'][number],
     node: NodeView,
     dataNodes: readonly NodeView<DataNode>[],
-  ) => Answer | null,
+  ) => CheckResult | null,
 ): Property {
   return createMemoryProperty(
     name,
@@ -44,7 +44,7 @@ function createAuditLogProperty<Memory>(
         const dataNodes = filterByKind(nodes, dataNode)
         return ({ seen, own }, state, node) => {
           const { audit } = state as AuditedNode
-          let result: Answer | null = null
+          let result: CheckResult | null = null
           for (
             let index = seen[node.id] ?? 0;
             index < audit.length && typeof result !== 'string';

@@ -3,7 +3,7 @@
 // epochs.
 
 import { without } from '../../../../problems/node-lists.ts'
-import type { Steps as StepsOf } from '../../../../problems/step-model.ts'
+import type { Steps } from '../../../../problems/step-model.ts'
 import { equal } from '../../../../simulator/data/equal.ts'
 import type { Rules } from '../rules.ts'
 
@@ -41,15 +41,15 @@ export interface ModelSettings {
   readonly rules: Rules
 }
 
-type Steps = StepsOf<IsrModel>
+type IsrSteps = Steps<IsrModel>
 
 /**
  * Returns the enabled steps. Steps copy lists and records instead of sharing them between fields,
  * because the model checker would otherwise have to check every aliasing pattern among equal
  * states.
  */
-export function enabledSteps(model: IsrModel, settings: ModelSettings): Steps {
-  const steps: Steps = new Map()
+export function enabledSteps(model: IsrModel, settings: ModelSettings): IsrSteps {
+  const steps: IsrSteps = new Map()
   const ids = Object.keys(model.replicas)
   const distinct = settings.symmetry
     ? ids.filter(
@@ -85,7 +85,7 @@ const withReplicaChange = ({ replicas }: IsrModel, id: string, change: Partial<R
  * The controller may elect or fence any in-sync replica at any time, so failures need no steps of
  * their own.
  */
-function addControllerSteps({ decisions, isr }: IsrModel, id: string, steps: Steps): void {
+function addControllerSteps({ decisions, isr }: IsrModel, id: string, steps: IsrSteps): void {
   if (!isr.includes(id)) return
   const leader = decisions.at(-1)?.leader ?? null
   const createDecision = (next: Leadership) => ({
@@ -102,7 +102,7 @@ function addControllerSteps({ decisions, isr }: IsrModel, id: string, steps: Ste
 }
 
 /** A replica may learn of any decision newer than its current epoch. */
-function addEpochChangeSteps(model: IsrModel, id: string, rules: Rules, steps: Steps): void {
+function addEpochChangeSteps(model: IsrModel, id: string, rules: Rules, steps: IsrSteps): void {
   const replica = model.replicas[id]!
   for (let epoch = replica.epoch + 1; epoch < model.decisions.length; epoch++) {
     const { leader, isr } = model.decisions[epoch]!
@@ -165,7 +165,7 @@ function addLeaderSteps(
   model: IsrModel,
   id: string,
   { records, rules }: ModelSettings,
-  steps: Steps,
+  steps: IsrSteps,
 ): void {
   const { replicas, written } = model
   const { log, epoch, highWatermark, isr } = replicas[id]!
@@ -191,7 +191,7 @@ function addReplicationSteps(
   id: string,
   follower: string,
   rules: Rules,
-  steps: Steps,
+  steps: IsrSteps,
 ): void {
   const { log, epoch, highWatermark, isr } = model.replicas[id]!
   const followerLog = model.replicas[follower]!.log

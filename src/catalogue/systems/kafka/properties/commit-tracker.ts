@@ -1,6 +1,6 @@
 import { indexById } from '../../../../problems/node-lists.ts'
 import {
-  type Answer as CheckResult,
+  type CheckResult,
   type ConfiguredNodeView,
   filterByKind,
   type NodeView,

@@ -3,7 +3,7 @@
 // there was nothing to check.
 
 import { alwaysWithMemory } from '../../../../simulator/checkers/always-with-memory.ts'
-import type { Answer, Property } from '../../../../simulator/checkers/property.ts'
+import type { CheckResult, Property } from '../../../../simulator/checkers/property.ts'
 import type { KafkaController } from '../controller/state.ts'
 import { kafkaController } from '../kafka.ts'
 import { type Entry, findEpochEnd, type Log, read } from '../log/log.ts'
@@ -115,7 +115,7 @@ function createLogMatcher() {
     committed: readonly Entry[],
     node: string,
     name: string,
-  ): Answer | null => {
+  ): CheckResult | null => {
     const from = compared.get(log) ?? 0
     if (from === highWatermark) return null
     compared.set(log, highWatermark)

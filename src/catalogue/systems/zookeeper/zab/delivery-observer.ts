@@ -1,6 +1,6 @@
 import { isSameEntry } from '../../../../problems/replicated-log.ts'
 import { alwaysWithMemory } from '../../../../simulator/checkers/always-with-memory.ts'
-import type { Answer, NodeView, Property } from '../../../../simulator/checkers/property.ts'
+import type { CheckResult, NodeView, Property } from '../../../../simulator/checkers/property.ts'
 import { type Transaction, transactionAt, type Zxid } from './history.ts'
 import type { Phase, ZabServer } from './state.ts'
 import { zab } from './zab.ts'
@@ -42,8 +42,9 @@ export function createDeliveryProperty<Memory extends object>(
     delivery: Delivery,
     server: ZabServer,
     node: NodeView<ZabServer>,
-  ) => Answer,
-  onChange: (memory: Memory, server: ZabServer, node: NodeView<ZabServer>) => Answer = () => true,
+  ) => CheckResult,
+  onChange: (memory: Memory, server: ZabServer, node: NodeView<ZabServer>) => CheckResult = () =>
+    true,
   repetition?: Repetition<Memory>,
 ): Property {
   const create = (skipsRepeats: boolean) =>

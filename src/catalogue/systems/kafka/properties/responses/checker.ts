@@ -1,4 +1,4 @@
-import type { Answer } from '../../../../../simulator/checkers/property.ts'
+import type { CheckResult } from '../../../../../simulator/checkers/property.ts'
 import type { KafkaBroker } from '../../broker/state.ts'
 import type { Entry } from '../../log/log.ts'
 import type { Header, Request, Response } from '../../requests.ts'
@@ -18,8 +18,8 @@ export interface Exchange {
 /** Checks one area of Kafka's API. Each method returns `true` or a violation message. */
 export interface ApiChecker {
   /** Called for each entry as it is committed, in the order of its partition. */
-  checkEntry(partition: string, entry: Entry): Answer
-  checkRequest(request: Exchange['request']): Answer
+  checkEntry(partition: string, entry: Entry): CheckResult
+  checkRequest(request: Exchange['request']): CheckResult
   /** The message continues a sentence whose subject is the broker. */
-  checkResponse(exchange: Exchange): Answer
+  checkResponse(exchange: Exchange): CheckResult
 }

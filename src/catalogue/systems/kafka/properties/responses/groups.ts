@@ -1,4 +1,4 @@
-import type { Answer } from '../../../../../simulator/checkers/property.ts'
+import type { CheckResult } from '../../../../../simulator/checkers/property.ts'
 import { appendTo, getOrCreate } from '../../../../../simulator/data/collections.ts'
 import { equal } from '../../../../../simulator/data/equal.ts'
 import type { GroupRecord, Member } from '../../coordinators/state.ts'
@@ -39,7 +39,7 @@ export function createGroupChecker(): ApiChecker {
   /** By log and producer id: the keys of `offsets` that its next marker decides. */
   const undecided = new Map<string, string[]>()
 
-  function checkEntry(partition: string, entry: Entry): Answer {
+  function checkEntry(partition: string, entry: Entry): CheckResult {
     if (!isInternal(partition)) return true
     const { kind, key, value } = entry
     if (kind !== 'data') {
@@ -59,7 +59,7 @@ export function createGroupChecker(): ApiChecker {
     )
   }
 
-  function checkGroup(group: string, record: GroupRecord): Answer {
+  function checkGroup(group: string, record: GroupRecord): CheckResult {
     const { generation, assignment, protocol } = record
     const before = groups.get(group)
     groups.set(group, record)
@@ -83,7 +83,7 @@ export function createGroupChecker(): ApiChecker {
     )
   }
 
-  function checkMember(group: string, memberId: string, member: Member | null): Answer {
+  function checkMember(group: string, memberId: string, member: Member | null): CheckResult {
     const members = getOrCreate(membersByGroup, group, () => new Map())
     if (member === null) finalEpochs.set(memberId, members.get(memberId)?.epoch ?? 0)
     members.delete(memberId)
@@ -125,7 +125,7 @@ export function createGroupChecker(): ApiChecker {
     }
   }
 
-  function checkRequest(request: Exchange['request']): Answer {
+  function checkRequest(request: Exchange['request']): CheckResult {
     if (request.type === 'offsetCommit' || request.type === 'txnOffsetCommit')
       for (const commit of listCommits(request)) appendTo(committers, commit, request.member)
     else if (request.type === 'joinGroup' && request.protocol === 'cooperative')
@@ -133,7 +133,7 @@ export function createGroupChecker(): ApiChecker {
     return true
   }
 
-  function checkResponse({ request, response, watermarkAtRequest }: Exchange): Answer {
+  function checkResponse({ request, response, watermarkAtRequest }: Exchange): CheckResult {
     if (request.type === 'offsetFetch' && response.type === 'offsets')
       return checkOffsets(request, response.offsets, watermarkAtRequest)
     if (!('member' in request)) return true
@@ -161,7 +161,7 @@ export function createGroupChecker(): ApiChecker {
     { group, partitions }: Messages['offsetFetch'],
     offsets: Offsets,
     watermarkAtRequest: number,
-  ): Answer {
+  ): CheckResult {
     for (const partition of partitions) {
       const versions = [noOffset, ...(offsetVersions.get(`${group} ${partition}`) ?? [])]
       const actual = offsets[partition]?.offset ?? null

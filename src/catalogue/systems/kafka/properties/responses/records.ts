@@ -1,4 +1,4 @@
-import type { Answer } from '../../../../../simulator/checkers/property.ts'
+import type { CheckResult } from '../../../../../simulator/checkers/property.ts'
 import { appendTo, getOrCreate } from '../../../../../simulator/data/collections.ts'
 import { equal } from '../../../../../simulator/data/equal.ts'
 import type { Entry, ProducerStamp } from '../../log/log.ts'
@@ -24,7 +24,7 @@ export function createRecordChecker(tracker: CommitTracker, settings: Settings):
   /** By partition and key: the records, of which compaction retains the last. */
   const versions = new Map<string, Entry[]>()
 
-  function checkEntry(partition: string, entry: Entry): Answer {
+  function checkEntry(partition: string, entry: Entry): CheckResult {
     const { stamp, kind, key, offset, baseOffset } = entry
     if (key !== null && getTopicSettings(settings, partition).cleanupPolicy === 'compact')
       appendTo(versions, `${partition} ${key}`, entry)
@@ -52,7 +52,7 @@ export function createRecordChecker(tracker: CommitTracker, settings: Settings):
     )
   }
 
-  function checkRequest(request: Exchange['request']): Answer {
+  function checkRequest(request: Exchange['request']): CheckResult {
     if (request.type !== 'fetch') return true
     const { partition, leaderEpoch } = request.header
     const { offset } = request.position
@@ -65,7 +65,7 @@ export function createRecordChecker(tracker: CommitTracker, settings: Settings):
     )
   }
 
-  function checkResponse({ request, response, broker }: Exchange): Answer {
+  function checkResponse({ request, response, broker }: Exchange): CheckResult {
     const { partition } = request.header
     const log = broker.logs[partition]
     const committed = tracker.committed(partition)
@@ -100,7 +100,7 @@ export function createRecordChecker(tracker: CommitTracker, settings: Settings):
   function checkFetch(
     { position, readsCommitted, header: { partition } }: Messages['fetch'],
     { records, next }: Extract<Response, { type: 'fetched' }>,
-  ): Answer {
+  ): CheckResult {
     const committed = tracker.committed(partition)
     if (next.offset > committed.length) return `served uncommitted records of ${partition}`
     let count = 0
@@ -144,7 +144,7 @@ function checkAcknowledgement(
   { records, header }: Messages['produce'],
   baseOffset: number,
   stored: readonly Entry[],
-): Answer {
+): CheckResult {
   // The batch is at or near the end, so search from there.
   const first = stored.findLastIndex(({ offset }) => offset === baseOffset)
   return (

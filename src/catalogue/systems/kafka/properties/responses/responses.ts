@@ -2,7 +2,7 @@
 // transactions and groups from committed entries alone, so a response that is early, stale or wrong
 // is a violation when it is sent, even if it is lost or the entry is committed a moment later.
 
-import type { Answer, WatchedNodes } from '../../../../../simulator/checkers/property.ts'
+import type { CheckResult, WatchedNodes } from '../../../../../simulator/checkers/property.ts'
 import type { KafkaBroker } from '../../broker/state.ts'
 import { anyBroker } from '../../clients/calls.ts'
 import type { Message } from '../../messages.ts'
@@ -29,7 +29,7 @@ function createResponseChecks(tracker: CommitTracker): PropertyChecks {
   /** The unanswered requests, by client and correlation id. */
   const requests = new Map<string, Pick<Exchange, 'request' | 'watermarkAtRequest'>>()
 
-  function checkNewEntries(partition: string): Answer | null {
+  function checkNewEntries(partition: string): CheckResult | null {
     const committed = tracker.committed(partition)
     const checkedCount = checkedCounts.get(partition) ?? 0
     if (checkedCount === committed.length) return null
@@ -43,7 +43,11 @@ function createResponseChecks(tracker: CommitTracker): PropertyChecks {
     return true
   }
 
-  function checkMessage(message: Message, sender: WatchedNodes[number], to: string): Answer | null {
+  function checkMessage(
+    message: Message,
+    sender: WatchedNodes[number],
+    to: string,
+  ): CheckResult | null {
     const isMarker = message.type === 'writeTxnMarker' || message.type === 'txnMarkerWritten'
     if (!isMarker && !isKafkaCall(message)) return null
     const broker = brokers.get(sender.id)
@@ -64,7 +68,11 @@ function createResponseChecks(tracker: CommitTracker): PropertyChecks {
     return result === true || `${sender.id} ${result}`
   }
 
-  function checkRequest(request: Exchange['request'], client: string, broker: KafkaBroker): Answer {
+  function checkRequest(
+    request: Exchange['request'],
+    client: string,
+    broker: KafkaBroker,
+  ): CheckResult {
     const { partition, leaderEpoch, correlation } = request.header
     const replica = broker.replicas[partition]
     const leads = replica?.role.type === 'leader' && replica.metadata.leaderEpoch === leaderEpoch
@@ -78,7 +86,7 @@ function createResponseChecks(tracker: CommitTracker): PropertyChecks {
     response: Response & { readonly header: Header },
     client: string,
     broker: KafkaBroker,
-  ): Answer {
+  ): CheckResult {
     const { partition, leaderEpoch, correlation } = response.header
     const pending = requests.get(`${client} ${correlation}`)
     // The response to a duplicate.
@@ -98,7 +106,7 @@ function createResponseChecks(tracker: CommitTracker): PropertyChecks {
     return checkAll((checker) => checker.checkResponse(exchange))
   }
 
-  function checkAll(check: (checker: ApiChecker) => Answer): Answer {
+  function checkAll(check: (checker: ApiChecker) => CheckResult): CheckResult {
     for (const checker of checkers) {
       const result = check(checker)
       if (result !== true) return result

@@ -1,4 +1,4 @@
-import type { Answer } from '../../../../../simulator/checkers/property.ts'
+import type { CheckResult } from '../../../../../simulator/checkers/property.ts'
 import { appendTo } from '../../../../../simulator/data/collections.ts'
 import type { Transaction } from '../../coordinators/state.ts'
 import type { Entry } from '../../log/log.ts'
@@ -11,11 +11,11 @@ import type { Exchange } from './checker.ts'
 const toKey = ({ producerId, producerEpoch }: ProducerIdentity) => `${producerId} ${producerEpoch}`
 
 export interface TransactionChecker {
-  readonly checkEntry: (partition: string, entry: Entry) => Answer
+  readonly checkEntry: (partition: string, entry: Entry) => CheckResult
   /** Checks the messages between a coordinator and the leaders of the transaction's partitions. */
   readonly checkMarker: (marker: Messages['writeTxnMarker' | 'txnMarkerWritten']) => string | true
-  readonly checkRequest: (request: Exchange['request']) => Answer
-  readonly checkResponse: (exchange: Exchange) => Answer
+  readonly checkRequest: (request: Exchange['request']) => CheckResult
+  readonly checkResponse: (exchange: Exchange) => CheckResult
 }
 
 /**
@@ -33,7 +33,7 @@ export function createTransactionChecker(): TransactionChecker {
   const commitRequests = new Set<string>()
   const handedOut = new Set<string>()
 
-  function checkEntry(partition: string, entry: Entry): Answer {
+  function checkEntry(partition: string, entry: Entry): CheckResult {
     const { stamp, kind, key, value } = entry
     if (isInternal(partition) && key?.startsWith('transaction '))
       return checkTransition(key.slice('transaction '.length), value as Transaction)
@@ -51,7 +51,7 @@ export function createTransactionChecker(): TransactionChecker {
     )
   }
 
-  function checkTransition(producerId: string, after: Transaction): Answer {
+  function checkTransition(producerId: string, after: Transaction): CheckResult {
     const before = states.get(producerId)
     states.set(producerId, after)
     const { producerEpoch, status } = after
@@ -98,12 +98,12 @@ export function createTransactionChecker(): TransactionChecker {
     )
   }
 
-  function checkRequest(request: Exchange['request']): Answer {
+  function checkRequest(request: Exchange['request']): CheckResult {
     if (request.type === 'endTxn' && request.commits) commitRequests.add(toKey(request.producer))
     return true
   }
 
-  function checkResponse({ request, response }: Exchange): Answer {
+  function checkResponse({ request, response }: Exchange): CheckResult {
     if (response.type === 'producerId') {
       const key = toKey(response.producer)
       if (handedOut.has(key)) return `handed out the producer id and epoch ${key} twice`

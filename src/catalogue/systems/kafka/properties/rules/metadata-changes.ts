@@ -3,7 +3,7 @@
 // checker shares no decision with the controller, so that it does not share its bugs.
 
 import { without } from '../../../../../problems/node-lists.ts'
-import type { Answer, NodeView } from '../../../../../simulator/checkers/property.ts'
+import type { CheckResult, NodeView } from '../../../../../simulator/checkers/property.ts'
 import { equal } from '../../../../../simulator/data/equal.ts'
 import type { KafkaBroker } from '../../broker/state.ts'
 import { kafkaBroker, kafkaController } from '../../kafka.ts'
@@ -58,7 +58,7 @@ function createMetadataChecks({ metadata, brokers }: CommitTracker): PropertyChe
   /** By partition: the brokers that a registration has removed from the ELR (`displaced.ts`). */
   const displacedByPartition = new Map<string, string[]>()
 
-  function checkEntry(entry: Entry, settings: Settings): Answer {
+  function checkEntry(entry: Entry, settings: Settings): CheckResult {
     const delta = entry.value as MetadataImage
     let cause: BrokerChange | null = null
     for (const [broker, registration] of Object.entries(delta.brokers)) {
@@ -82,7 +82,7 @@ function createMetadataChecks({ metadata, brokers }: CommitTracker): PropertyChe
     return true
   }
 
-  function checkRegistration({ broker, type }: BrokerChange, after: Registration): Answer {
+  function checkRegistration({ broker, type }: BrokerChange, after: Registration): CheckResult {
     const before = image.brokers[broker]
     if (type === 'unfenced')
       return (
@@ -101,7 +101,7 @@ function createMetadataChecks({ metadata, brokers }: CommitTracker): PropertyChe
     return image.brokers[broker]?.isFenced ?? true
   }
 
-  function checkState({ leader, isr, elr, replicas }: PartitionState): Answer {
+  function checkState({ leader, isr, elr, replicas }: PartitionState): CheckResult {
     const unfit = isr.find((broker) => isFenced(broker) || !replicas.includes(broker))
     if (unfit !== undefined) return `${unfit} is in the ISR, but is fenced or has no replica`
     if (leader !== null) return isr.includes(leader) || `the leader ${leader} is not in the ISR`
@@ -109,7 +109,7 @@ function createMetadataChecks({ metadata, brokers }: CommitTracker): PropertyChe
     return idle === undefined || `there is no leader, although ${idle} could lead`
   }
 
-  function checkTransition(transition: Transition, settings: Settings): Answer {
+  function checkTransition(transition: Transition, settings: Settings): CheckResult {
     const { partition, before, after, cause } = transition
     if (after !== before && after.partitionEpoch !== before.partitionEpoch + 1)
       return 'the partition epoch did not increase by one'
@@ -143,7 +143,7 @@ function createMetadataChecks({ metadata, brokers }: CommitTracker): PropertyChe
     { partition, before, after, cause }: Transition,
     elected: string | null,
     allowsUncleanElection: boolean,
-  ): Answer {
+  ): CheckResult {
     let candidates = [...before.isr, ...before.elr]
     let displaced = displacedByPartition.get(partition) ?? []
     if (cause?.type === 'reregistered' && before.elr.includes(cause.broker)) {
@@ -174,7 +174,7 @@ function createMetadataChecks({ metadata, brokers }: CommitTracker): PropertyChe
   let checkedCount = 0
   return {
     node(node) {
-      let result: Answer | null = null
+      let result: CheckResult | null = null
       while (checkedCount < metadata.length && typeof result !== 'string')
         result = checkEntry(metadata[checkedCount++]!, getSettings(node))
       return result
@@ -199,7 +199,7 @@ export const metadataChangesAreLegal = createMessageProperty(
   createMetadataChecks,
 )
 
-function checkRoles({ id, state }: NodeView<KafkaBroker>): Answer {
+function checkRoles({ id, state }: NodeView<KafkaBroker>): CheckResult {
   const { image, replicas, logs, brokerEpoch } = state
   if (brokerEpoch === null)
     return Object.keys(replicas).length === 0 || `${id} took a role before it was registered`

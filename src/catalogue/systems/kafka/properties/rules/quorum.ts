@@ -1,5 +1,5 @@
 import {
-  type Answer,
+  type CheckResult,
   filterByKind,
   type NodeView,
   type WatchedNodes,
@@ -34,7 +34,7 @@ function createQuorumChecks(tracker: CommitTracker, nodes: WatchedNodes): Proper
   const candidacies = new Map<string, Candidacy>()
   const leaderByEpoch = new Map<number, string>()
 
-  function checkState(controller: ControllerView): Answer {
+  function checkState(controller: ControllerView): CheckResult {
     const { id, state } = controller
     const { epoch, votedFor, highWatermark, log, role } = state
     const after = { epoch, votedFor, highWatermark, endOffset: log.endOffset }
@@ -52,7 +52,7 @@ function createQuorumChecks(tracker: CommitTracker, nodes: WatchedNodes): Proper
     return role.type !== 'leader' || checkLeader(controller, role, before)
   }
 
-  function checkMessage(message: Message, sender: NodeView, to: string): Answer | null {
+  function checkMessage(message: Message, sender: NodeView, to: string): CheckResult | null {
     const { id } = sender
     if (message.type === 'vote')
       candidacies.set(`${id} ${message.epoch}`, { end: message.end, voters: new Set() })
@@ -72,7 +72,7 @@ function createQuorumChecks(tracker: CommitTracker, nodes: WatchedNodes): Proper
     return null
   }
 
-  function checkVote({ id, state }: ControllerView, candidate: string, epoch: number): Answer {
+  function checkVote({ id, state }: ControllerView, candidate: string, epoch: number): CheckResult {
     const candidacy = candidacies.get(`${candidate} ${epoch}`)
     if (candidacy === undefined || (state.epoch === epoch && state.votedFor !== candidate))
       return `${id} granted ${candidate} a vote that it has not recorded for epoch ${epoch}`
@@ -88,7 +88,7 @@ function createQuorumChecks(tracker: CommitTracker, nodes: WatchedNodes): Proper
     { id, state: { epoch, log, highWatermark } }: ControllerView,
     { voters }: ActiveController,
     before: Snapshot,
-  ): Answer {
+  ): CheckResult {
     if (leaderByEpoch.get(epoch) !== id) {
       leaderByEpoch.set(epoch, id)
       const voteCount = 1 + (candidacies.get(`${id} ${epoch}`)?.voters.size ?? 0)

@@ -1,7 +1,7 @@
 // Checks each step of a partition's leader and followers. A broken rule shows here at once, whereas
 // it takes further faults to lose a record. ISR is the set of in-sync replicas.
 
-import type { Answer } from '../../../../../simulator/checkers/property.ts'
+import type { CheckResult } from '../../../../../simulator/checkers/property.ts'
 import { equal } from '../../../../../simulator/data/equal.ts'
 import type { Follower, Leader, Replica } from '../../broker/state.ts'
 import { type Entry, getLastEpoch } from '../../log/log.ts'
@@ -29,7 +29,7 @@ interface Snapshot {
   readonly fetches: Map<string, FetchId>
 }
 
-function checkLog(log: PartitionLog, { metadata }: Replica, before: Snapshot): Answer {
+function checkLog(log: PartitionLog, { metadata }: Replica, before: Snapshot): CheckResult {
   const { entries, start, highWatermark, flushedOffset, endOffset } = log
   if (highWatermark < start.offset || highWatermark > endOffset || flushedOffset > endOffset)
     return 'has a watermark or a flushed offset outside its log'
@@ -45,7 +45,11 @@ function checkLog(log: PartitionLog, { metadata }: Replica, before: Snapshot): A
   return true
 }
 
-function checkCleaning(log: PartitionLog, committed: readonly Entry[], before: Snapshot): Answer {
+function checkCleaning(
+  log: PartitionLog,
+  committed: readonly Entry[],
+  before: Snapshot,
+): CheckResult {
   const { start, cleanOffset, producers } = log
   if (start.offset > before.startOffset) {
     if (start.offset > committed.length) return 'deleted uncommitted records'
@@ -68,7 +72,7 @@ function checkCleaning(log: PartitionLog, committed: readonly Entry[], before: S
   )
 }
 
-function checkFollower(log: PartitionLog, before: Snapshot): Answer {
+function checkFollower(log: PartitionLog, before: Snapshot): CheckResult {
   if (log.endOffset < before.endOffset && log.highWatermark > before.highWatermark)
     return 'raised its watermark while its log diverged'
   const last = log.entries.at(-1)
@@ -80,7 +84,7 @@ function checkFollower(log: PartitionLog, before: Snapshot): Answer {
 }
 
 /** Truncation, cleaning and crashes must not change what a replica knows about producers. */
-function checkNewLeader(log: PartitionLog, committed: readonly Entry[]): Answer {
+function checkNewLeader(log: PartitionLog, committed: readonly Entry[]): CheckResult {
   const { producers, highWatermark } = log
   const expected = replayProducers(createProducerState(), [
     ...committed.slice(0, highWatermark),
@@ -101,7 +105,7 @@ function checkLeader(
   { metadata }: Replica,
   role: Leader,
   before: Snapshot,
-): Answer {
+): CheckResult {
   if (log.endOffset < before.endOffset || log.highWatermark < before.highWatermark)
     return 'moved its end offset or watermark back as the leader'
   if (metadata.isr.length < metadata.minIsr) {
@@ -126,7 +130,7 @@ function checkLeader(
   return role.pending === null || checkProposal(log, role, metadata.isr)
 }
 
-function checkProposal(log: PartitionLog, role: Leader, isr: readonly string[]): Answer {
+function checkProposal(log: PartitionLog, role: Leader, isr: readonly string[]): CheckResult {
   const { isr: proposed, joining } = role.pending!
   const omitted = [...isr, ...proposed].find((broker) => !role.maximalIsr.includes(broker))
   if (omitted !== undefined) return `does not wait for ${omitted} during an ISR change`
@@ -157,7 +161,7 @@ export const replicasFollowTheProtocol = createCommitProperty(
         const { highWatermark, endOffset } = log
         const { partitionEpoch } = metadata
         const committed = tracker.committed(partition)
-        let result: Answer = true
+        let result: CheckResult = true
         let snapshot = snapshots.get(role)
         if (snapshot === undefined) {
           snapshot = {
