@@ -65,8 +65,8 @@ export function createCluster({ raft }: RaftAnswer): Scenario {
 
 /**
  * An exercise about one role of a server. After the directed `tests`, `createRandomRun` tests that
- * role with random input. An answer that serves clients is a whole server, as the starter files of
- * earlier releases were, and is also run as a cluster.
+ * role with random input. An answer that serves clients is a whole server, as some students' saved
+ * answers are, and is also run as a cluster.
  */
 export function createRoleExercise(
   tests: readonly Test<RaftAnswer>[],

@@ -113,7 +113,7 @@ class Layout {
     }
     return [
       '## Import paths',
-      'The tiers are for orientation: every path [keeps working](../development.md#compatibility) in later releases. Most protocols and systems have [planted bugs](planted-bugs.md).',
+      'The tiers are for orientation: the same [rule for changes](../development.md#compatibility) covers every path. Most protocols and systems have [planted bugs](planted-bugs.md).',
       TIERS.map(({ title, description }) => `- **${title}:** ${description}.`).join('\n'),
       formatTable(
         ['Tier', 'Import path', 'Contents'],

@@ -92,7 +92,7 @@ export function locateFailure(folder: string, failure: FailureRecord): string {
     while (existsSync(paths.at(-1)!)) paths.push(`${stem}-${paths.length}.json`)
     return paths
   }
-  // Up to 0.8.0, the failure of a suite was named like any other thrown error.
+  // In files saved up to 0.8.0, a suite's failure is named like any other thrown error.
   const paths = new Set([
     corpusPath(folder, failure),
     formatPath(folder, failure, failure.property),

@@ -163,7 +163,7 @@ function readGeneration(
   if (systematic !== undefined && !isPassing(systematic))
     return { systematic, seeds: concatFindings(scenario, []), guided: null, isCutShort: true }
   const stored = [...listSeeds(first, last)].flatMap((seed) => getSlice(seed)?.seeds ?? [])
-  // Before 0.4.0, the slice with the first seed had all systematic runs.
+  // In part files before 0.4.0, the slice with the first seed has all systematic runs.
   return {
     guided: null,
     ...getSlice(first),

@@ -39,7 +39,7 @@ export function createXidBodies(clockFile: string): Record<string, string> {
 
 /**
  * Returns the SQL that translates the ids in system views, and in the functions that take one. It
- * runs after `setup`, because new objects would otherwise shift the OIDs that released runs have.
+ * runs after `setup`, because new objects would otherwise shift the OIDs in saved failures.
  */
 export function createIdViewsSql(clockFile: string): string {
   const pids = readProcessIds(clockFile)

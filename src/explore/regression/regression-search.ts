@@ -8,7 +8,7 @@
 //    as well, but the hashes only tell how much of the saved run is left.
 //
 // The first run that fails ends the search. If none does, the first of the three that the file has
-// decides between "handled" and "stale". Released files have each of these forms, so all must stay.
+// decides between "handled" and "stale". Saved failures exist in each of these forms.
 // The search is deterministic, and its budget is counted in events.
 
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'

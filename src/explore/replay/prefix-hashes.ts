@@ -15,7 +15,7 @@ export interface Trail {
   readonly every: number
   /** The concatenated 18-bit hashes, three base64url characters each. */
   readonly hashes: string
-  /** The time and name of each event of a short run. Up to 0.3.0, also its contents. */
+  /** The time and name of each event of a short run. In files up to 0.3.0, also its contents. */
   readonly told?: readonly string[]
 }
 

@@ -42,7 +42,7 @@ export function encodeToken({
   if (trail !== undefined) {
     const { events, every, hashes } = downsampleTrail(trail, trailHashesMax)
     fields.push(events, every, hashes)
-    // Releases up to 0.7.0 ignore a field at this position.
+    // Stored tokens have their optional fields at this position.
     const optionalFields = withoutUndefined({ host, sameTitle, testRunner, shrunkFrom, isShrunk })
     if (Object.keys(optionalFields).length > 0) fields.push(optionalFields)
   }

@@ -152,7 +152,7 @@ function formatRemainder(coverage: CallCoverage): string {
     inconclusiveFaults && `${formatSubject(inconclusiveFaults)} inconclusive`,
     leftOut > 0 && `${formatSubject(leftOut)} left out${omittedFaults > 0 ? reason : ''}`,
   ].filter(Boolean)
-  // The parts that older releases wrote have no total.
+  // Older part files have no total.
   if (possibleFaults === undefined || clauses.length === 0) return ''
   return `Of ${pluralize(possibleFaults, 'possible single fault')}, ${clauses.join(clauses.length > 2 ? ', ' : ' and ')}.`
 }

@@ -61,7 +61,7 @@ export function computeDigest(item: unknown): string {
   return digest(text === shortJson(item, Infinity) ? computeFingerprint(item) : text)
 }
 
-/** Earlier releases took the digest of the outermost value alone. */
+/** Older saved failures hold the digest of the outermost value alone. */
 export function hasDigest(item: unknown, expected: string): boolean {
   return expected === computeDigest(item) || expected === digest(computeFingerprint(item))
 }

@@ -66,7 +66,7 @@ export class Agent extends EventEmitter {
   declare requests: Lists<AgentRequest>
   /**
    * The options of the first request to each origin, with which its waiting requests connect.
-   * Origins take their turn in this order, which released runs depend on.
+   * Origins take their turn in this order, which saved failures depend on.
    */
   readonly #origins = new Map<string, Destination>()
 

@@ -48,7 +48,8 @@ export abstract class OutgoingMessage extends OutgoingHeaders {
     this.socket = socket
   }
 
-  // Accessors keep the next two out of the copies of `expose`, and so out of released deep hashes.
+  // Accessors keep the next two out of the copies of `expose`, and so out of the deep hashes that
+  // saved inline failures hold.
 
   /** http-proxy-agent replaces the head in the first of these. */
   get outputData(): QueuedWrite[] {

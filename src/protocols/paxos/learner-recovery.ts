@@ -1,6 +1,6 @@
 // What a learner does beyond Lamport 2001, §2.3, once it has failed to learn a value for a long time.
 // Both measures would be correct from the start. They begin at a threshold so that ordinary runs have
-// the paper's messages and state, and the thresholds are fixed because released seeds depend on them.
+// the paper's messages and state.
 
 import type { NodeId } from '../../simulator/node/context.ts'
 import { compareBallots } from './ballot.ts'

@@ -1,6 +1,6 @@
 // If a round trip outlasts the backoff, a proposer replaces every ballot before it can succeed. The
 // backoff then has to grow. It does so only after `growthInterval`, so that ordinary runs have the
-// paper's fixed random wait (Lamport 2001, §2.4), on which released seeds depend.
+// paper's fixed random wait (Lamport 2001, §2.4).
 
 import { seconds } from '../../simulator/kernel/time.ts'
 import { type Ctx, resolvePaxosOptions } from './options.ts'

@@ -49,7 +49,7 @@ interface SerializeOptions {
   readonly getContents?: (value: object) => object
   /** Is called for each object that {@link deserialize} will return without its class. */
   readonly onLostPrototype?: (value: object) => void
-  /** Makes long binary data compact. Release 0.7.0 and earlier cannot read the result. */
+  /** Makes long binary data compact. */
   readonly toBase64?: (bytes: DataView) => string
 }
 

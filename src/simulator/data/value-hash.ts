@@ -120,7 +120,7 @@ class HashCacheEntry {
  * Hashes a message or a state to 32 bits, in field order. `undefined` fields and functions are
  * ignored.
  *
- * For compatibility with stored hashes, `NaN`, infinities and bigints hash as `null` by default,
+ * As in the deep hashes of saved failures, `NaN`, infinities and bigints hash as `null` by default,
  * and maps, sets and dates as `{}`. With `isExact`, their contents are hashed too.
  */
 export class ValueHash {

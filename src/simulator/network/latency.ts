@@ -169,7 +169,7 @@ export function createLatencySampler(latency: Latency, depth = 0): LatencySample
       // Scales parts per million to the range of a 32-bit draw: 2³² / 10⁶.
       const threshold = latency.rarely * 4294.967296
       // Use different derived draws at each depth, because a nested mixture may receive the same
-      // bits. The offset 11 is arbitrary, but recorded runs depend on it.
+      // bits. The offset 11 is arbitrary, but stored plans depend on it.
       const drawIndex = 11 + 2 * depth
       return (bits) =>
         deriveDraw(bits, drawIndex) >>> 0 < threshold

@@ -40,8 +40,8 @@ export function drawSample<Value>(arbitrary: Arbitrary<Value>, seed: string): Sa
 
 /**
  * Returns a client's operations for a run. All systematic runs share one list, so they get the
- * longest of several, as does a dense run. Their released seeds compare only the outermost list, and
- * a long run compares all.
+ * longest of several, as does a dense run. They compare only the outermost list, because their
+ * saved failures repeat this draw. A long run compares all.
  * @param draw Generates a list from the seed of a sample.
  */
 export function drawWorkload(

@@ -33,7 +33,7 @@ function drawReturn(random: Random): Step[] {
   return random.chance(1, 2) ? [hold] : []
 }
 
-/** A further entry would change the runs of released seeds. */
+/** The episodes from which seeds draw. */
 const seedEpisodes = {
   contention: {
     needs: [],

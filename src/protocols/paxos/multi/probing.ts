@@ -1,6 +1,6 @@
 // Each ballot of a replica that cannot reach a quorum would depose a working leader. So one that keeps
 // failing probes first, like Raft's pre-vote. Probing would be correct from the start; it begins at a
-// threshold so that ordinary elections are the paper's, on which released seeds depend.
+// threshold so that ordinary elections are the paper's.
 
 import { type Ctx, isPhaseQuorum, type MultiPaxosNode } from './state.ts'
 

@@ -14,7 +14,7 @@ import { corruptValue, type Leaf, listLeaves } from './corruption.ts'
 const historyWindow = 64
 
 // Indices of the independent random integers (draws) derived from one seed. The values are
-// arbitrary, but changing them changes how existing seeds replay.
+// arbitrary, but changing them changes how stored plans replay.
 const fieldDraw = 31
 const replacementDraw = 32
 const corruptionDraw = 33

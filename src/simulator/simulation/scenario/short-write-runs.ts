@@ -1,5 +1,5 @@
 // A short-write run is a seed in which a program's full disk stores a part of a write, as a real one
-// may. In all other runs it refuses the whole write, because a released seed must keep its run.
+// may. In all other runs it refuses the whole write, which their saved failures rely on.
 
 import { at, runtimeFault, type TimedFault } from '../../faults/fault.ts'
 import type { Scenario } from './scenario.ts'

@@ -25,7 +25,7 @@ export class LogLayouts {
     })
   }
 
-  /** Whether a log has the same key as in releases up to 0.5.0. */
+  /** Whether a log has the same key as in checkpoints up to 0.5.0. */
   keepsOlderKey(log: InputLog | undefined): boolean {
     return this.describe(log) === describeLayout(log)
   }

@@ -128,7 +128,7 @@ test('a unary call is the same if its packets end within frames', () => {
   expect(read(packets.map((it) => ['client', it]))).toEqual([`1 ${put}`])
 })
 
-test('the same bytes keep their released names unless a session has written them', () => {
+test('the same bytes keep the names that saved failures hold unless a session has written them', () => {
   const packets: Packet[] = [
     ['client', preface + settings],
     ['server', settings],

@@ -4,10 +4,7 @@
 import { getEndPosition } from '../log/log.ts'
 import type { Ctx, KafkaController } from './state.ts'
 
-/**
- * One retry does no further harm: a deposed leader's successor has its epoch. The threshold is fixed,
- * because released seeds depend on it.
- */
+/** One retry does no further harm: a deposed leader's successor has its epoch. */
 const retriesMax = 1
 
 export function needsPreVote({ failures = 0 }: KafkaController): boolean {
