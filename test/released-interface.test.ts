@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process'
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { planOf, simulate } from 'lightcone'
@@ -9,7 +8,7 @@ import { PlayableScenario } from '../src/explore/recording/playable-scenario.ts'
 import { decodeLink, encodeLink } from '../src/explore/recording/playground-link.ts'
 import { recordRun } from '../src/explore/recording/recording.ts'
 import { BuiltCommand } from './cli/built-command.ts'
-import { builtPackage } from './cli/built-package.ts'
+import { listHashes, runInlineTests } from './cli/inline-project.ts'
 import lock from './released/lock.ts'
 
 // The files in released/<commit> were written by that release. Never change them: a failure here
@@ -18,7 +17,6 @@ import lock from './released/lock.ts'
 const read = (name: string, release = '5c2a81a') =>
   readFileSync(`test/released/${release}/${name}`, 'utf8')
 const splitLines = (text: string) => text.trim().split('\n')
-const listHashes = (text: string) => text.match(/hash of [\w -]+: \w+/g)
 const parseLines = (text: string) => splitLines(text).map((line) => JSON.parse(line))
 
 /** Creates a project with the files that a release wrote, and the scenarios that they refer to. */
@@ -28,27 +26,6 @@ function createProject(release: string): BuiltCommand {
   for (const name of ['election', 'lock', 'register'])
     command.write(`scenarios/${name}.ts`, readFileSync(`test/released/${name}.ts`, 'utf8'))
   return command
-}
-
-/** Runs one file of tests under vitest in the project, and returns its standard error. */
-function runInlineTests(
-  project: BuiltCommand,
-  file: string,
-  source: string,
-  ...flags: string[]
-): string {
-  project.link('node_modules/lightcone', builtPackage())
-  for (const name of ['vitest', 'fast-check'])
-    project.link(`node_modules/${name}`, `node_modules/${name}`)
-  project.write('package.json', '{ "type": "module" }')
-  project.write(file, source)
-  const vitest = [
-    resolve('node_modules/vitest/vitest.mjs'),
-    'run',
-    '--testTimeout=100000',
-    ...flags,
-  ]
-  return spawnSync(process.execPath, vitest, { cwd: project.folder, encoding: 'utf8' }).stderr
 }
 
 const releases = [

@@ -1,9 +1,11 @@
+import { cpSync, readdirSync, readFileSync } from 'node:fs'
 import { simulate } from 'lightcone'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { groupBy } from '../../src/simulator/data/collections.ts'
 import { cases } from '../cases.ts'
 import { BuiltCommand } from '../cli/built-command.ts'
 import { builtPackage } from '../cli/built-package.ts'
+import { listHashes, runInlineTests } from '../cli/inline-project.ts'
 import { importScenario, scenarioPaths } from '../scenarios/scenario-paths.ts'
 import { reportCommands } from './command-report.ts'
 import { commands, files, listKeyPaths } from './json-commands.ts'
@@ -70,4 +72,20 @@ describe('the hashes of', () => {
   }
   const skip = cases(1, 0) === 0
   test.for(names)('%s, seeds 1, 3 and 4', { skip }, checkSeeds([1, 3, 4]))
+})
+
+test('the hashes of the suites and of real code are as in the snapshot', {
+  tags: 'slow',
+}, async () => {
+  const project = new BuiltCommand()
+  onTestFinished(() => project.remove())
+  // The programs and scenarios of stored failures never change, so they serve as the subjects.
+  cpSync('test/released/8ad77e966/scenarios', `${project.folder}/scenarios`, { recursive: true })
+  for (const folder of ['test/released/df7c8c45c', 'test/released/8ad77e966'])
+    for (const name of readdirSync(folder).filter((each) => /\.m?js\.txt$/.test(each)))
+      project.write(name.slice(0, -'.txt'.length), readFileSync(`${folder}/${name}`, 'utf8'))
+  const source = readFileSync('test/snapshots/seeds.test.ts.txt', 'utf8')
+  const stderr = runInlineTests(project, 'seeds.test.ts', source)
+  expect(stderr).not.toContain('FAIL')
+  await expect(joinLines(listHashes(stderr)!)).toMatchFileSnapshot('seed-hashes.txt')
 })
