@@ -1,93 +1,34 @@
-import { useSignal } from '@preact/signals'
-import { strFromU8, strToU8, unzipSync, zipSync } from 'fflate'
+import { batch } from '@preact/signals'
 import type { JSX } from 'preact'
-import type { Progress } from '../exercises/progress.ts'
+import { useState } from 'preact/hooks'
+import { pluralize } from '../../simulator/kernel/number-format.ts'
+import { readAnswerFiles, type Work, zipAnswers } from './answer-files.ts'
 import type { Classroom } from './classroom.ts'
+import type { ImportOutcome } from './storage/answer-store.ts'
+import { findOtherWork } from './storage/other-work.ts'
 
-/** The folder that `lightcone learn` creates and `lightcone grade` reads. */
-const folder = 'lightcone-course'
-const progressFileName = 'progress.json'
+const LISTED_PATHS_MAX = 5
 
-/** Zips all edited answers together with the student's progress. */
-function exportAnswers({ exercises, store }: Classroom): Uint8Array<ArrayBuffer> {
-  const files: Record<string, Uint8Array> = {
-    [`${folder}/${progressFileName}`]: strToU8(
-      `${JSON.stringify(store.progress.value, null, 2)}\n`,
-    ),
-  }
-  for (const { name } of exercises) {
-    const answer = store.getAnswer(name)
-    if (answer !== null) files[`${folder}/${name}.ts`] = strToU8(answer)
-  }
-  return zipSync(files)
-}
-
-/**
- * Imports answers from an exported zip file or from loose files. Returns the titles of the imported
- * exercises.
- */
-async function importAnswers(
-  { exercises, store }: Classroom,
-  uploads: readonly File[],
-): Promise<string[]> {
-  const importedTitles: string[] = []
-  for (const [path, bytes] of await readUploads(uploads)) {
-    const text = strFromU8(bytes)
-    if (hasFileName(path, progressFileName)) {
-      const { done = [], hints = {} } = JSON.parse(text) as Partial<Progress>
-      store.markDone(done)
-      for (const [name, count] of Object.entries(hints)) store.recordHints(name, count)
-    }
-    const exercise = exercises.find(
-      ({ name }) => hasFileName(path, `${name}.ts`) || path === `${name.replace(/^.*\//, '')}.ts`,
-    )
-    if (exercise === undefined) continue
-    store.saveAnswer(exercise.name, text)
-    importedTitles.push(exercise.title)
-  }
-  return importedTitles
-}
-
-async function readUploads(uploads: readonly File[]) {
-  const files = await Promise.all(
-    uploads.map(async (file): Promise<[string, Uint8Array][]> => {
-      const bytes = new Uint8Array(await file.arrayBuffer())
-      return file.name.endsWith('.zip') ? Object.entries(unzipSync(bytes)) : [[file.name, bytes]]
-    }),
-  )
-  return files.flat()
-}
-
-function hasFileName(path: string, name: string): boolean {
-  return path === name || path.endsWith(`/${name}`)
+const outcomeLabels: Record<ImportOutcome, string> = {
+  added: 'Imported',
+  replaced: 'Imported, with your previous text under Earlier versions',
+  'set-aside': 'Imported under Earlier versions, because you have solved it here',
+  same: 'Already here',
+  starter: 'Skipped, because the file is empty or has only the starter code',
 }
 
 /** Exports and imports answers, for grading or for continuing on another computer. */
 export function AnswerTransfer({ classroom }: { classroom: Classroom }): JSX.Element {
-  const status = useSignal('')
-  const importFiles = async (files: FileList | null) => {
-    if (files === null || files.length === 0) return
-    try {
-      const titles = await importAnswers(classroom, [...files])
-      status.value =
-        titles.length === 0
-          ? `Expected answers to exercises of this course, such as ${classroom.exercises[0]!.name}.ts; there were none.`
-          : `Imported: ${titles.join(', ')}.`
-    } catch (error) {
-      status.value = `Expected the files of a course, but they can't be read: ${(error as Error).message}.`
-    }
-  }
+  const [status, setStatus] = useState<string[]>([])
   return (
     <footer>
       <h2>Your answers</h2>
       <p>
-        {classroom.store.isPersistent
-          ? 'They are saved in this browser.'
-          : 'This browser has no storage: save your answers before you close the page.'}{' '}
+        {classroom.store.storage.problem.value === null && 'They are saved in this browser. '}
         Save them as files to hand them in or to continue on another computer.
       </p>
       <p class="actions">
-        <button type="button" onClick={() => download(exportAnswers(classroom))}>
+        <button type="button" onClick={() => setStatus(downloadAnswers(classroom))}>
           Save them as files
         </button>
         <label class="button">
@@ -97,21 +38,127 @@ export function AnswerTransfer({ classroom }: { classroom: Classroom }): JSX.Ele
             multiple
             accept=".zip,.ts,.json"
             onChange={({ currentTarget }) => {
-              importFiles(currentTarget.files)
+              const files = [...(currentTarget.files ?? [])]
               currentTarget.value = ''
+              if (files.length > 0) importFiles(classroom, files).then(setStatus)
             }}
           />
         </label>
       </p>
-      <p role="status">{status}</p>
+      <Status lines={status} />
     </footer>
   )
 }
 
-function download(zip: Uint8Array<ArrayBuffer>): void {
+/** Offers the answers that other sites in this browser have to exercises of this course. */
+export function OtherWorkOffer({ classroom }: { classroom: Classroom }): JSX.Element {
+  const [status, setStatus] = useState<string[]>([])
+  return (
+    <div class="other-work">
+      {findOtherWork(classroom.store, classroom.names).map((work, index) => (
+        <p key={index} class="answer-notice">
+          <span>
+            This browser has {pluralize(work.answers.length, 'answer')} from another site with these
+            exercises: {work.label}.
+          </span>
+          <button type="button" onClick={() => setStatus(importWork(classroom, work))}>
+            Copy them here
+          </button>
+        </p>
+      ))}
+      {status.length > 0 && <Status lines={status} />}
+    </div>
+  )
+}
+
+function Status({ lines }: { lines: readonly string[] }) {
+  return (
+    <div role="status">
+      {lines.map((line, index) => (
+        <p key={index}>{line}</p>
+      ))}
+    </div>
+  )
+}
+
+/** Starts the download, and returns messages that name the exercises that have not passed. */
+export function downloadAnswers(classroom: Classroom): string[] {
+  const { store, names, doneCount } = classroom
   const link = document.createElement('a')
-  link.href = URL.createObjectURL(new Blob([zip], { type: 'application/zip' }))
+  link.href = URL.createObjectURL(new Blob([zipAnswers(store, names)], { type: 'application/zip' }))
   link.download = 'lightcone-course.zip'
   link.click()
   URL.revokeObjectURL(link.href)
+  const isBegun = (name: string) => store.getAnswer(name) !== null || store.wasSolved(name)
+  const unbegunCount = names.filter((name) => !isBegun(name)).length
+  return [
+    `Saved ${link.download}: ${doneCount.value} of ${names.length} done${unbegunCount > 0 ? `, ${unbegunCount} not begun` : ''}.`,
+    ...listTitles(
+      classroom,
+      'The current text has not passed',
+      (name) => isBegun(name) && !store.isDone(name) && !store.needsCheck(name),
+    ),
+    ...listTitles(classroom, 'The current text is still being checked', (name) =>
+      store.needsCheck(name),
+    ),
+  ]
+}
+
+async function importFiles(classroom: Classroom, files: readonly File[]): Promise<string[]> {
+  const { problems, unknownPaths, ...work } = await readAnswerFiles(files, classroom.names)
+  const messages = [...importWork(classroom, work), ...problems]
+  const isEmpty = messages.length === 0
+  // A workspace also has project files, which are not worth a message.
+  const skipped = unknownPaths.filter(
+    (path) =>
+      isEmpty || /\.[cm]?[jt]sx?(\.txt)?$/i.test(path) || files.some(({ name }) => name === path),
+  )
+  if (isEmpty)
+    messages.push(
+      `Expected answers to exercises of this course, such as ${classroom.names[0]}.ts; there were none.`,
+    )
+  if (skipped.length > 0) {
+    const omitted = skipped.length - LISTED_PATHS_MAX
+    messages.push(
+      `Not named after an exercise of this site: ${skipped.slice(0, LISTED_PATHS_MAX).join(', ')}${omitted > 0 ? ` and ${omitted} more` : ''}.`,
+    )
+  }
+  return messages
+}
+
+/** Returns messages that say what became of each answer. */
+function importWork(classroom: Classroom, { answers, progress }: Work): string[] {
+  const { store } = classroom
+  const outcomes = new Map<string, ImportOutcome>()
+  batch(() => {
+    for (const { name, text } of answers) {
+      const isOtherCopy = (outcomes.get(name) ?? 'starter') !== 'starter'
+      if (!isOtherCopy) outcomes.set(name, store.importAnswer(name, text))
+      else if (store.isNew(name, text)) store.storage.keepVersion(name, text, 'imported')
+    }
+    for (const each of progress) store.importProgress(each)
+  })
+  const messages = Object.entries(outcomeLabels).flatMap(([outcome, label]) =>
+    listTitles(classroom, label, (name) => outcomes.get(name) === outcome),
+  )
+  if (progress.length === 0) return messages
+  return [
+    ...messages,
+    'Imported your progress and hints. An exercise is done once its answer has passed here.',
+    ...listTitles(
+      classroom,
+      'Solved elsewhere, but the answer is missing',
+      (name) => store.getAnswer(name) === null && progress.some(({ done }) => done.includes(name)),
+    ),
+  ]
+}
+
+/** Returns one message with the selected exercises, or none if there are none. */
+function listTitles(
+  { exercises }: Classroom,
+  label: string,
+  isSelected: (name: string) => boolean,
+): string[] {
+  const titles = exercises.filter(({ name }) => isSelected(name)).map(({ title }) => title)
+  return titles.length === 0 ? [] : [`${label}: ${titles.join(', ')}.`]
 }

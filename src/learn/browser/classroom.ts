@@ -7,17 +7,22 @@ import {
   type SiteExercise,
   type SitePage,
 } from '../exercises/site-parts.ts'
+import { checkInBackground } from './answer-check.ts'
 import { AttemptRunner } from './attempt-runner.ts'
 import { loadChunk } from './chunk-loader.ts'
 import { createLesson, type Lesson } from './lesson.ts'
-import { ProgressStore } from './progress-store.ts'
+import { AnswerStore } from './storage/answer-store.ts'
+import { openCourseStorage } from './storage/course-identity.ts'
+import { carryOver } from './storage/other-work.ts'
 
 export interface Classroom {
   readonly contents: SiteContents
   readonly exercises: (SitePage & { topic: string; chapter: SitePage | null })[]
+  /** The names of the exercises. */
+  readonly names: readonly string[]
   /** The chapters and exercises, in order. */
   readonly pages: readonly SitePage[]
-  readonly store: ProgressStore
+  readonly store: AnswerStore
   /** `null` unless an exercise is shown. */
   readonly lesson: Signal<Lesson | null>
   readonly chapter: Signal<SiteChapter | null>
@@ -44,25 +49,24 @@ export function createClassroom(contents: SiteContents): Classroom {
       chapter: topic.chapter,
     })),
   )
-  const pages = contents.topics.flatMap((topic) =>
+  const pages = contents.topics.flatMap((topic): readonly SitePage[] =>
     topic.chapter ? [topic.chapter, ...topic.exercises] : topic.exercises,
   )
-  const store = new ProgressStore(contents.title)
-  const doneCount = computed(() => {
-    const { done } = store.progress.value
-    return exercises.filter(({ name }) => done.includes(name)).length
-  })
+  const names = exercises.map(({ name }) => name)
+  const store = new AnswerStore(openCourseStorage(contents, exercises), exercises)
+  if (names.length > 0) carryOver(store, contents, names)
+  checkInBackground(store, names)
+  const doneCount = computed(() => names.filter((name) => store.isDone(name)).length)
   addEventListener('hashchange', route)
   route()
 
   function findNextUnsolved(index: number) {
-    const { done } = store.progress.value
     const candidates = [...exercises.slice(index + 1), ...exercises.slice(0, index + 1)]
-    const next = candidates.find(({ name }) => !done.includes(name))
+    const next = candidates.find(({ name }) => !store.isDone(name))
     if (next === undefined) return null
     const hasBegunTopic = exercises.some(
       ({ name, topic }) =>
-        topic === next.topic && (done.includes(name) || store.getAnswer(name) !== null),
+        topic === next.topic && (store.wasSolved(name) || store.getAnswer(name) !== null),
     )
     if (hasBegunTopic || next.chapter === null) return next
     // A topic may consist of a chapter alone.
@@ -96,6 +100,7 @@ export function createClassroom(contents: SiteContents): Classroom {
   return {
     contents,
     exercises,
+    names,
     pages,
     store,
     lesson,

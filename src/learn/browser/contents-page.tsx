@@ -1,6 +1,8 @@
 import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
+import { pluralize } from '../../simulator/kernel/number-format.ts'
 import type { SitePage } from '../exercises/site-parts.ts'
-import { AnswerTransfer } from './answer-transfer.tsx'
+import { AnswerTransfer, OtherWorkOffer } from './answer-transfer.tsx'
 import type { Classroom } from './classroom.ts'
 import { Markdown } from './markdown.tsx'
 
@@ -8,8 +10,10 @@ import { Markdown } from './markdown.tsx'
 export function ContentsPage({ classroom }: { classroom: Classroom }): JSX.Element {
   const { contents, exercises, store, doneCount } = classroom
   const nextExercise = classroom.findNextUnsolved(-1)
-  const hasStarted =
-    doneCount.value > 0 || exercises.some(({ name }) => store.getAnswer(name) !== null)
+  const hasStarted = exercises.some(({ name }) => store.getAnswer(name) !== null)
+  // A student who misses their answers must see the offer first. It stays there once it is accepted.
+  const [isNewcomer] = useState(!hasStarted)
+  const uncheckedCount = exercises.filter(({ name }) => store.needsCheck(name)).length
   return (
     <main class="contents">
       <header>
@@ -32,9 +36,11 @@ export function ContentsPage({ classroom }: { classroom: Classroom }): JSX.Eleme
                 ? 'All exercises are done.'
                 : `${doneCount.value} of ${exercises.length} done`}
             </p>
+            {uncheckedCount > 0 && <p>Checking {pluralize(uncheckedCount, 'answer')} …</p>}
           </div>
         )}
       </header>
+      {isNewcomer && <OtherWorkOffer classroom={classroom} />}
       {contents.topics.map((topic) => (
         <section key={topic.title}>
           <h2>{topic.title}</h2>
@@ -51,6 +57,7 @@ export function ContentsPage({ classroom }: { classroom: Classroom }): JSX.Eleme
         </section>
       ))}
       {exercises.length > 0 && <AnswerTransfer classroom={classroom} />}
+      {!isNewcomer && <OtherWorkOffer classroom={classroom} />}
     </main>
   )
 }
@@ -63,7 +70,7 @@ export function ExerciseItems({
   exercises: readonly SitePage[]
 }): JSX.Element[] {
   return exercises.map(({ name, title }) => {
-    const isDone = classroom.store.progress.value.done.includes(name)
+    const isDone = classroom.store.isDone(name)
     return (
       <li key={name} class={isDone ? 'done' : ''}>
         <a href={`#${name}`}>{title}</a>

@@ -11,6 +11,7 @@ import { useEffect, useRef } from 'preact/hooks'
 import type { SiteContents } from '../exercises/site-parts.ts'
 import { loadLanguageSupport } from './completion.ts'
 import type { Lesson } from './lesson.ts'
+import { findChange } from './text-change.ts'
 
 const highlighting = [javascript({ typescript: true }), syntaxHighlighting(classHighlighter)]
 
@@ -33,15 +34,16 @@ export function Editor({
         highlighting,
         EditorView.contentAttributes.of({ 'aria-label': 'Your file', tabindex: '0' }),
         EditorView.updateListener.of(({ docChanged, state }) => {
-          if (docChanged) lesson.setText(state.doc.toString())
+          if (docChanged && state.doc.toString() !== lesson.text.peek())
+            lesson.edit(state.doc.toString())
         }),
       ],
     })
     showLine(view, lesson.exercise.taskLine)
     const dispose = effect(() => {
-      const insert = lesson.text.value
-      if (insert !== view.state.doc.toString())
-        view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert } })
+      const shown = view.state.doc.toString()
+      if (lesson.text.value !== shown)
+        view.dispatch({ changes: findChange(shown, lesson.text.value) })
     })
     let isMounted = true
     loadLanguageSupport(contents).then(
@@ -58,7 +60,7 @@ export function Editor({
 }
 
 /** A read-only code listing. */
-export function Code({ text }: { text: string }): JSX.Element {
+export function Code({ text, label }: { text: string; label: string }): JSX.Element {
   const container = useRef<HTMLDivElement>(null)
   useEffect(() => {
     const view = new EditorView({
@@ -67,11 +69,11 @@ export function Code({ text }: { text: string }): JSX.Element {
       extensions: [
         highlighting,
         EditorState.readOnly.of(true),
-        EditorView.contentAttributes.of({ 'aria-label': 'A solution', tabindex: '0' }),
+        EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
       ],
     })
     return () => view.destroy()
-  }, [text])
+  }, [text, label])
   return <div class="editor" ref={container} />
 }
 

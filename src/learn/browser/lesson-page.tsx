@@ -1,11 +1,12 @@
 import type { JSX } from 'preact'
-import { useEffect, useRef } from 'preact/hooks'
+import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Classroom } from './classroom.ts'
 import { Editor } from './editor.tsx'
 import type { Lesson } from './lesson.ts'
 import { Markdown } from './markdown.tsx'
 import { Outcome } from './outcome.tsx'
 import { PageNavigation } from './page-navigation.tsx'
+import { VersionList } from './version-list.tsx'
 
 /**
  * An exercise: the task, the editor and the latest result. `classroom` is the state of the course
@@ -18,10 +19,12 @@ export function LessonPage({
   classroom: Classroom
   lesson: Lesson
 }): JSX.Element {
-  const { exercises } = classroom
+  const { exercises, store } = classroom
   const index = exercises.findIndex(({ name }) => name === lesson.name)
   const { title, topic, chapter } = exercises[index]!
   const isRunning = lesson.isRunning.value
+  const versionCount = store.listVersions(lesson.name).length
+  const [showsVersions, setShowsVersions] = useState(false)
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent) => {
       if (event.key !== 'Enter' || !(event.ctrlKey || event.metaKey)) return
@@ -63,10 +66,23 @@ export function LessonPage({
             {isRunning ? 'Stop' : 'Run'}
           </button>
           <kbd>{/Mac|iP/.test(navigator.platform) ? '⌘' : 'Ctrl'} Enter</kbd>
-          <button type="button" class="quiet" onClick={() => lesson.setText(lesson.exercise.start)}>
+          {versionCount > 0 && (
+            <button
+              type="button"
+              class="quiet"
+              aria-expanded={showsVersions}
+              onClick={() => setShowsVersions(!showsVersions)}
+            >
+              Earlier versions ({versionCount})
+            </button>
+          )}
+          <button type="button" class="quiet" onClick={lesson.startOver}>
             Start over
           </button>
         </div>
+        {showsVersions && versionCount > 0 && (
+          <VersionList store={store} lesson={lesson} onRestore={() => setShowsVersions(false)} />
+        )}
         <Editor contents={classroom.contents} lesson={lesson} />
         <Outcome classroom={classroom} lesson={lesson} exerciseIndex={index} />
       </section>

@@ -1,20 +1,27 @@
-import { computed, type ReadonlySignal, type Signal, signal } from '@preact/signals'
+import { batch, computed, type ReadonlySignal, signal } from '@preact/signals'
 import type { SiteExercise } from '../exercises/site-parts.ts'
+import { checkAnswer } from './answer-check.ts'
 import type { Attempt } from './attempt.ts'
 import type { AttemptRunner } from './attempt-runner.ts'
-import { addLocations } from './located-answer.ts'
-import type { ProgressStore } from './progress-store.ts'
+import type { AnswerStore } from './storage/answer-store.ts'
+import { findChange } from './text-change.ts'
+
+/** A shorter deletion is ordinary typing, unless it takes most of the text. */
+const KEPT_DELETION_LENGTH_MIN = 20
 
 export interface Lesson {
   readonly name: string
   readonly exercise: SiteExercise
   /** The editor's contents. */
-  readonly text: Signal<string>
-  readonly attempt: Signal<Attempt | null>
-  readonly isRunning: Signal<boolean>
+  readonly text: ReadonlySignal<string>
+  /** The latest attempt. A pass is shown only with the text that passed. */
+  readonly attempt: ReadonlySignal<Attempt | null>
+  readonly isRunning: ReadonlySignal<boolean>
   readonly isDone: ReadonlySignal<boolean>
   readonly hintsRevealed: ReadonlySignal<number>
-  readonly setText: (newText: string) => void
+  readonly edit: (newText: string) => void
+  readonly startOver: () => void
+  readonly restore: (version: string) => void
   readonly revealHint: () => void
   readonly run: () => Promise<void>
   readonly stop: () => void
@@ -24,35 +31,49 @@ export interface Lesson {
 export function createLesson(
   name: string,
   exercise: SiteExercise,
-  store: ProgressStore,
+  store: AnswerStore,
   attemptRunner: AttemptRunner,
 ): Lesson {
-  const attempt = signal<Attempt | null>(null)
+  const latest = signal<{ text: string; attempt: Attempt } | null>(null)
   const isRunning = signal(false)
+  let runCount = 0
+  /** The text before and after the current series of deletions, such as by a held Backspace. */
+  let deletions: { before: string; after: string } | null = null
 
-  const text = signal(store.getAnswer(name) ?? exercise.start)
-  const isDone = computed(() => store.progress.value.done.includes(name))
-  const hintsRevealed = computed(() => store.progress.value.hints[name] ?? 0)
+  const text = computed(() => store.getAnswer(name) ?? exercise.start)
+  const hintsRevealed = computed(() => store.countHints(name))
+  const attempt = computed(() => {
+    if (latest.value === null) return null
+    const isOutdated = latest.value.attempt.verdict.passed && latest.value.text !== text.value
+    return isOutdated ? null : latest.value.attempt
+  })
 
-  function setText(newText: string): void {
-    text.value = newText
-    store.saveAnswer(name, newText === exercise.start ? null : newText)
+  function edit(newText: string): void {
+    const before = deletions?.after === text.value ? deletions.before : text.value
+    const { from, to, insert } = findChange(before, newText)
+    deletions = insert === '' ? { before, after: newText } : null
+    batch(() => {
+      if (isWorthKeeping(before.slice(from, to), before))
+        store.storage.keepVersion(name, before, 'before-deletion')
+      store.storage.setAnswer(name, newText === exercise.start ? null : newText)
+    })
   }
 
-  function revealHint(): void {
-    store.recordHints(name, hintsRevealed.value + 1)
+  function isWorthKeeping(deleted: string, whole: string): boolean {
+    if (deleted.length < Math.min(KEPT_DELETION_LENGTH_MIN, whole.length / 2)) return false
+    return whole !== exercise.start && deleted.trim() !== ''
   }
 
   async function run(): Promise<void> {
+    const runNumber = ++runCount
+    const checked = text.value
     isRunning.value = true
-
     try {
-      const file = `${name.split('/').at(-1)}.ts`
-      const answer = addLocations(text.value, file)
-      attempt.value = await attemptRunner.run({ judge: exercise.judge, answer, file })
-      if (attempt.value.verdict.passed) store.markDone([name])
+      const result = await checkAnswer(attemptRunner, name, exercise, checked)
+      if (result.verdict.passed) store.recordPass(name, checked)
+      if (runNumber === runCount) latest.value = { text: checked, attempt: result }
     } finally {
-      isRunning.value = false
+      if (runNumber === runCount) isRunning.value = false
     }
   }
 
@@ -62,10 +83,12 @@ export function createLesson(
     text,
     attempt,
     isRunning,
-    isDone,
+    isDone: computed(() => store.isDone(name)),
     hintsRevealed,
-    setText,
-    revealHint,
+    edit,
+    startOver: () => store.replaceAnswer(name, null, 'before-start-over'),
+    restore: (version) => store.replaceAnswer(name, version, 'before-restore'),
+    revealHint: () => store.recordHints(name, hintsRevealed.value + 1),
     run,
     stop: () => attemptRunner.stop(),
   }

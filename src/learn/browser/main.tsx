@@ -8,18 +8,28 @@ import { type Classroom, createClassroom } from './classroom.ts'
 import { ContentsPage } from './contents-page.tsx'
 import { LessonPage } from './lesson-page.tsx'
 import { Links } from './markdown.tsx'
+import { StorageNotice } from './storage-notice.tsx'
 import './style/page.css'
 
 const root = document.getElementById('page')!
 keepFocus(root)
 loadChunk<SiteContents>('contents').then(
-  (contents) => render(<Page classroom={createClassroom(contents)} />, root),
+  (contents) => {
+    const classroom = createClassroom(contents)
+    render(
+      <>
+        <Page classroom={classroom} />
+        <StorageNotice classroom={classroom} />
+      </>,
+      root,
+    )
+  },
   (error: Error) => {
     root.textContent = `This page cannot be shown: ${error.message}`
   },
 )
 
-/** Root component: the table of contents, a chapter or an exercise. */
+/** The table of contents, a chapter or an exercise. */
 function Page({ classroom }: { classroom: Classroom }) {
   const lesson = classroom.lesson.value
   const error = classroom.loadError.value

@@ -8,6 +8,7 @@ import type { Lesson } from './lesson.ts'
 import { Markdown } from './markdown.tsx'
 import { RunDialog } from './run-dialog.tsx'
 import { SpaceTimeDiagram } from './space-time-diagram.tsx'
+import { UnpassedNote } from './version-list.tsx'
 
 interface OutcomeProps {
   readonly classroom: Classroom
@@ -48,7 +49,8 @@ export function Outcome({ classroom, lesson, exerciseIndex }: OutcomeProps): JSX
           <pre>{attempt.printed.join('\n')}</pre>
         </section>
       )}
-      {lesson.isDone.value && (
+      <UnpassedNote store={classroom.store} lesson={lesson} />
+      {classroom.store.wasSolved(lesson.name) && (
         <section class="afterwards">
           {lesson.exercise.afterwards !== '' && (
             <>
@@ -59,7 +61,7 @@ export function Outcome({ classroom, lesson, exerciseIndex }: OutcomeProps): JSX
           {lesson.exercise.solution !== '' && (
             <details>
               <summary>A solution</summary>
-              <Code text={lesson.exercise.solution} />
+              <Code text={lesson.exercise.solution} label="A solution" />
             </details>
           )}
           <a class="primary" href={`#${next?.name ?? 'contents'}`}>

@@ -1,0 +1,137 @@
+/** A student's answers as the files that `lightcone learn` creates and `lightcone grade` reads. */
+
+import { strToU8, unzipSync, zipSync } from 'fflate'
+import { decodeText } from '../../corpus/text-encoding.ts'
+import { sortBy } from '../../simulator/data/collections.ts'
+import { type Progress, progressFormat } from '../exercises/progress.ts'
+import type { AnswerStore } from './storage/answer-store.ts'
+
+const folder = 'lightcone-course'
+const progressFileName = 'progress.json'
+/** The limit of `grade` for an answer. */
+const FILE_BYTES_MAX = 1_000_000
+const ignoredPath = /(?:^|\/)(?:\.[^/.]|node_modules\/|__MACOSX\/)|\/$/
+
+/** Answers and progress from elsewhere. Of two answers to one exercise, the first is preferred. */
+export interface Work {
+  readonly answers: readonly { readonly name: string; readonly text: string }[]
+  readonly progress: readonly Pick<Progress, 'done' | 'hints'>[]
+}
+
+/** Zips every answer, including those to exercises that the course has dropped, and the progress. */
+export function zipAnswers(store: AnswerStore, names: readonly string[]): Uint8Array<ArrayBuffer> {
+  const { storage } = store
+  const progress: Progress = {
+    format: progressFormat,
+    done: names.filter((name) => store.isDone(name)),
+    hints: Object.fromEntries(storage.list('hints').map(({ name, value }) => [name, value])),
+  }
+  const files = new Map([[progressFileName, `${JSON.stringify(progress, null, 2)}\n`]])
+  for (const { name, value } of storage.list('answer'))
+    if (value.text !== null) files.set(`${name}.ts`, value.text)
+  // Versions are private, and are included only if the browser may lose them.
+  if (storage.problem.value !== null)
+    for (const { name, detail, value } of storage.list('version'))
+      if (value.text !== store.getAnswer(name))
+        files.set(`earlier-versions/${name}-${detail}.txt`, value.text)
+  for (const { detail, value } of storage.list('damaged'))
+    files.set(`damaged/${detail}.txt`, value.raw)
+  return zipSync(
+    Object.fromEntries([...files].map(([path, text]) => [`${folder}/${path}`, strToU8(text)])),
+  )
+}
+
+/**
+ * Reads zip files and loose files. `problems` has a message for each file that cannot be used, and
+ * `unknownPaths` the files that belong to no exercise.
+ */
+export async function readAnswerFiles(
+  uploads: readonly File[],
+  names: readonly string[],
+): Promise<Work & { readonly problems: string[]; readonly unknownPaths: string[] }> {
+  const problems: string[] = []
+  const unknownPaths: string[] = []
+  const isWanted = (path: string, size: number) => {
+    if (ignoredPath.test(path)) return false
+    const owners = findOwners(path, names)
+    if (/\.zip$/i.test(path)) problems.push(`${path} is a zip file in a zip file: unpack it first.`)
+    else if (owners.length === 0 && !isProgress(path)) unknownPaths.push(path)
+    else if (owners.length > 1)
+      problems.push(`${path} may be ${owners.join(' or ')}: import a zip file with its folder.`)
+    else if (size > FILE_BYTES_MAX) problems.push(`${path} is larger than 1 MB.`)
+    else return true
+    return false
+  }
+  const files: [path: string, bytes: Uint8Array][] = []
+  for (const upload of uploads) {
+    const isZip = /\.zip$/i.test(upload.name)
+    try {
+      if (!isZip && !isWanted(upload.name, upload.size)) continue
+      const bytes = new Uint8Array(await upload.arrayBuffer())
+      if (isZip) files.push(...unzip(bytes, isWanted))
+      else files.push([upload.name, bytes])
+    } catch (error) {
+      problems.push(`${upload.name} cannot be read: ${(error as Error).message}.`)
+    }
+  }
+  const answers = []
+  const progress = []
+  // A copy in a folder such as `backup` has the longer path.
+  for (const [path, bytes] of sortBy(files, ([each]) => each.length)) {
+    const text = normalizeText(decodeText(bytes))
+    try {
+      if (isProgress(path)) progress.push(requireCourse(parseProgress(text), names))
+      else answers.push({ name: findOwners(path, names)[0]!, text })
+    } catch (error) {
+      problems.push(`${path} cannot be read: ${(error as Error).message}.`)
+    }
+  }
+  return { answers, progress, problems, unknownPaths }
+}
+
+/** Returns a text as the editor holds it. */
+export function normalizeText(text: string): string {
+  return text.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n')
+}
+
+/** @throws Error if the text is not a progress file. */
+export function parseProgress(text: string): Pick<Progress, 'done' | 'hints'> {
+  const { format = progressFormat, done, hints = {} } = JSON.parse(text) ?? {}
+  if (format !== progressFormat)
+    throw new Error(`expected the format '${progressFormat}', got '${format}'`)
+  if (!Array.isArray(done) || !done.every((name) => typeof name === 'string'))
+    throw new Error("expected 'done' to list exercises")
+  if (typeof hints !== 'object' || hints === null || !Object.values(hints).every(Number.isInteger))
+    throw new Error("expected 'hints' to have a number for each exercise")
+  return { done, hints }
+}
+
+function requireCourse(progress: Work['progress'][number], names: readonly string[]) {
+  const listed = [...progress.done, ...Object.keys(progress.hints)]
+  if (listed.length === 0 || listed.some((name) => names.includes(name))) return progress
+  throw new Error(`it lists no exercise of this site, but others such as ${listed[0]}`)
+}
+
+function unzip(zip: Uint8Array, isWanted: (path: string, size: number) => boolean) {
+  // Some Windows tools separate folders with backslashes.
+  const toPath = (name: string) => name.replaceAll('\\', '/')
+  const files = unzipSync(zip, {
+    filter: ({ name, originalSize }) => isWanted(toPath(name), originalSize),
+  })
+  return Object.entries(files).map(([name, bytes]): [string, Uint8Array] => [toPath(name), bytes])
+}
+
+function endsIn(path: string, end: string): boolean {
+  return `/${path}`.toLowerCase().endsWith(`/${end.toLowerCase()}`)
+}
+
+function isProgress(path: string): boolean {
+  return endsIn(path, progressFileName)
+}
+
+/** The exercises that a path ends in: one with its topic, or else all with that file name. */
+function findOwners(path: string, names: readonly string[]): string[] {
+  const matches = names.filter((name) => endsIn(path, `${name.split('/').at(-1)}.ts`))
+  const exact = matches.filter((name) => endsIn(path, `${name}.ts`))
+  return exact.length > 0 ? sortBy(exact, (name) => -name.length).slice(0, 1) : matches
+}
