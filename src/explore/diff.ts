@@ -28,12 +28,12 @@ export interface Difference {
    */
   readonly path?: string
   /** A human-readable description of the difference. */
-  readonly sentence: string
+  readonly message: string
 }
 
 /**
  * Finds the first event at which two recorded runs diverge; `null` if the runs are identical.
- * @param names Phrases that refer to the two runs in `sentence`.
+ * @param names Phrases that refer to the two runs in `message`.
  */
 export function differenceOf(
   a: Pick<Trace, 'events'>,
@@ -46,8 +46,8 @@ export function differenceOf(
     const right = b.events.at(index) ?? null
     if (left === null || right === null) {
       const [ended, continuing] = left === null ? names : [names[1], names[0]]
-      const sentence = `${formatSharedPrefix(index)}, ${ended} the run ends, and ${continuing} the next event is ${formatEvent((left ?? right)!)}.`
-      return { index, a: left, b: right, differs: 'end', sentence }
+      const message = `${formatSharedPrefix(index)}, ${ended} the run ends, and ${continuing} the next event is ${formatEvent((left ?? right)!)}.`
+      return { index, a: left, b: right, differs: 'end', message }
     }
     const difference = compare(left, right, names)
     if (difference !== null) return difference
@@ -56,7 +56,7 @@ export function differenceOf(
 }
 
 /** Transcript excerpts around the point where two runs diverge. */
-export interface Parting {
+export interface Divergence {
   /** The last transcript lines that both runs share. */
   readonly before: readonly string[]
   readonly a: readonly string[]
@@ -64,23 +64,23 @@ export interface Parting {
   /** 1-based line number of the first line of `before`. */
   readonly from: number
   /** 1-based line number of the first line of `a` and `b`. */
-  readonly parted: number
+  readonly divergesAt: number
 }
 
 /** Returns up to `lines` transcript lines before and after the divergence of two runs. */
-export function partingOf(
+export function excerptDivergence(
   a: Pick<Trace, 'events'>,
   b: Pick<Trace, 'events'>,
   { index }: Pick<Difference, 'index'>,
   lines = 5,
-): Parting {
+): Divergence {
   const from = Math.max(0, index - lines)
   return {
     before: formatLines(a.events, from, index),
     a: formatLines(a.events, index, index + lines),
     b: formatLines(b.events, index, index + lines),
     from: from + 1,
-    parted: index + 1,
+    divergesAt: index + 1,
   }
 }
 
@@ -128,7 +128,7 @@ function compare(
       return {
         ...common,
         differs,
-        sentence: `${prefix}, a different ${fieldLabels[differs]}: ${both}.`,
+        message: `${prefix}, a different ${fieldLabels[differs]}: ${both}.`,
       }
   const path = findDifferingPath(a.detail, b.detail)
   if (path !== null) {
@@ -143,16 +143,16 @@ function compare(
       ...common,
       differs: 'detail',
       path: formatPath(path),
-      sentence: `${prefix}, a different ${label}${values}: ${both}.`,
+      message: `${prefix}, a different ${label}${values}: ${both}.`,
     }
   }
   if (a.at !== b.at)
-    return { ...common, differs: 'time', sentence: `${prefix}, a different time: ${both}.` }
+    return { ...common, differs: 'time', message: `${prefix}, a different time: ${both}.` }
   if (a.cause !== b.cause)
     return {
       ...common,
       differs: 'cause',
-      sentence: `${prefix}, a different cause (${formatEventNumber(a.cause)} or ${formatEventNumber(b.cause)}) of ${formatEvent(a)}.`,
+      message: `${prefix}, a different cause (${formatEventNumber(a.cause)} or ${formatEventNumber(b.cause)}) of ${formatEvent(a)}.`,
     }
   return null
 }

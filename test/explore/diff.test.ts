@@ -50,7 +50,7 @@ describe('the first difference names', () => {
       index: 1,
       differs: 'detail',
       path: 'log[0].at',
-      sentence:
+      message:
         'After 1 shared event, a different message (log[0].at: 1 or 2): in A the next event is "n2 ← n1 ask {term: 3, log: [{at: 1}]}" at 5 ms, in B "n2 ← n1 ask {term: 3, log: [{at: 2}]}" at 6 ms.',
     })
   })

@@ -66,7 +66,7 @@ function formatDiff(nameA: string, nameB: string, result: DiffResult): string {
       '',
     )
   if (difference === null) lines.push('They are the same run.')
-  else lines.push(difference.sentence, '', ...formatDivergence(difference.parting, 'A', 'B'))
+  else lines.push(difference.message, '', ...formatDivergence(difference.divergence, 'A', 'B'))
   return lines.join('\n')
 }
 

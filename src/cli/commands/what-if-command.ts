@@ -53,7 +53,7 @@ function hasTime(text: string): boolean {
 
 /**
  * Prints whether the modified plan still fails, and where it diverges from the original run
- * (`difference.parting`).
+ * (`difference.divergence`).
  */
 export async function runWhatIf(
   { file, seed, failure, stall }: ReplayTarget,
@@ -85,7 +85,7 @@ export async function runWhatIf(
       '',
       ...(difference === null
         ? ['It is the same run.']
-        : [difference.sentence, '', ...formatDivergence(difference.parting, 'old', 'new')]),
+        : [difference.message, '', ...formatDivergence(difference.divergence, 'old', 'new')]),
       '',
       `The script then:\n${abbreviateScript(script, dueFaults).replace(/^/gm, '  ')}`,
       ...(token === null

@@ -13,7 +13,6 @@ interface TestedMutant {
   readonly original: string
   /** `null` if the mutation removes the code. */
   readonly changed: string | null
-  /** The type `lived` means that the mutant survived, and `differed` that it changed a trace. */
   readonly result: MutantResult
 }
 
@@ -37,18 +36,17 @@ export function collectTestedMutants(
 }
 
 /**
- * Returns one JSON record per mutant, and one for the mutation score. In a record, `place` is the
- * source location, `fate` the result, and `by` the property or error that killed the mutant.
- * `seed` or `game` (the index of a guided run) identifies the run that killed it.
+ * Returns one JSON record per mutant, and one for the mutation score. In a record, `by` is the
+ * property or error that killed the mutant, and `seed` or `guidedRun` the number of that run.
  */
 export function createMutantRecords(
   tested: readonly TestedMutant[],
   scenarios: readonly ScenarioFile[],
 ): unknown[] {
   const records = tested.map(({ location, original, changed, result }) => {
-    const mutant = { type: 'mutant', place: location, original, changed, fate: result.type }
-    if (result.type === 'lived') return { ...mutant, differed: result.differed }
-    if (result.type === 'never ran') return mutant
+    const mutant = { type: 'mutant', location, original, changed, status: result.type }
+    if (result.type === 'survived') return { ...mutant, traceChanged: result.traceChanged }
+    if (result.type === 'no coverage') return mutant
     const { scenario, type: runType, number: runNumber, reason } = result.failure
     return { ...mutant, scenario: scenarios[scenario]!.name, [runType]: runNumber, by: reason }
   })
@@ -64,14 +62,14 @@ export function createMutantRecords(
 
 /** Lists the surviving and uncovered mutants, followed by the mutation score. */
 export function formatMutationReport(tested: readonly TestedMutant[]): string[] {
-  const { mutants, killed, lived, unchanged, neverRan } = groupByResult(tested)
+  const { mutants, killed, survived, unchanged, noCoverage } = groupByResult(tested)
   const percent =
     mutants.length === 0 ? '' : ` (${Math.floor((100 * killed.length) / mutants.length)}%)`
   return [
-    ...formatSection('Survived (the trace changed, but no property failed):', lived),
+    ...formatSection('Survived (the trace changed, but no property failed):', survived),
     ...formatSection('Survived (no trace changed):', unchanged),
-    ...formatUncovered(neverRan),
-    `${killed.length} of ${pluralize(mutants.length, 'mutant')} killed${percent}; ${lived.length} survived with a changed trace, ${unchanged.length} with no change; ${neverRan.length} had no coverage`,
+    ...formatUncovered(noCoverage),
+    `${killed.length} of ${pluralize(mutants.length, 'mutant')} killed${percent}; ${survived.length} survived with a changed trace, ${unchanged.length} with no change; ${noCoverage.length} had no coverage`,
   ]
 }
 
@@ -104,13 +102,13 @@ function formatSnippet(code: string): string {
   return line.length <= MAX_SNIPPET_LENGTH ? line : `${line.slice(0, MAX_SNIPPET_LENGTH - 2)} …`
 }
 
-/** `lived` are the survivors that changed a trace, and `unchanged` the other survivors. */
+/** `survived` are the survivors that changed a trace, and `unchanged` the other survivors. */
 function groupByResult(mutants: readonly TestedMutant[]) {
   return {
     mutants,
     killed: mutants.filter(({ result }) => result.type === 'killed'),
-    lived: mutants.filter(({ result }) => result.type === 'lived' && result.differed),
-    unchanged: mutants.filter(({ result }) => result.type === 'lived' && !result.differed),
-    neverRan: mutants.filter(({ result }) => result.type === 'never ran'),
+    survived: mutants.filter(({ result }) => result.type === 'survived' && result.traceChanged),
+    unchanged: mutants.filter(({ result }) => result.type === 'survived' && !result.traceChanged),
+    noCoverage: mutants.filter(({ result }) => result.type === 'no coverage'),
   }
 }

@@ -104,7 +104,7 @@ export class MutationCampaign {
     // `reached[mutant]` is 1 if the run executed the mutant's code.
     const notCovering = baselineRuns.filter(({ reached }) => reached[mutant] === 0)
     const covering = baselineRuns.filter(({ reached }) => reached[mutant] === 1)
-    if (covering.length === 0) return { type: 'never ran' }
+    if (covering.length === 0) return { type: 'no coverage' }
     // An expected violation or `sometimes` property that only the covering runs reach must still be
     // reached with the mutant enabled.
     const reachedElsewhere = new Set(

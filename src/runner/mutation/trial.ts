@@ -1,11 +1,11 @@
 /**
- * One run used to test a protocol: a seed, or a guided run (`game`), in which a search picks the
+ * One run used to test a protocol: a seed, or a guided run, in which a search picks the
  * faults as the run proceeds.
  */
 export interface Trial {
   /** Index of the scenario. */
   readonly scenario: number
-  readonly type: 'seed' | 'game'
+  readonly type: 'seed' | 'guidedRun'
   /** The seed, or the index of the guided run. */
   readonly number: number
 }
@@ -35,7 +35,7 @@ export interface Baseline {
 
 export type MutantResult =
   | { readonly type: 'killed'; readonly failure: FailedTrial }
-  /** The mutant survived. `differed` is true if some trace differed from the baseline. */
-  | { readonly type: 'lived'; readonly differed: boolean }
+  /** `traceChanged` is true if some trace differed from the baseline. */
+  | { readonly type: 'survived'; readonly traceChanged: boolean }
   /** No node executed the mutated code. */
-  | { readonly type: 'never ran' }
+  | { readonly type: 'no coverage' }

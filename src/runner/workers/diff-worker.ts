@@ -1,8 +1,8 @@
 import {
   type Difference,
+  type Divergence,
   differenceOf,
-  type Parting,
-  partingOf,
+  excerptDivergence,
   scriptDifference,
 } from '../../explore/diff.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
@@ -35,10 +35,10 @@ export interface DiffResult {
   readonly onlyA: readonly string[]
   readonly onlyB: readonly string[]
   /**
-   * The first divergence, with the transcript lines around it (`parting`); `null` if the runs are
+   * The first divergence, with the transcript lines around it; `null` if the runs are
    * identical.
    */
-  readonly difference: (Pick<Difference, 'sentence'> & { readonly parting: Parting }) | null
+  readonly difference: (Pick<Difference, 'message'> & { readonly divergence: Divergence }) | null
   /** The line of `--json`. It has the differing events, whose data may not survive a copy. */
   readonly json: string | null
 }
@@ -64,14 +64,14 @@ function compareRuns(scenario: Scenario, task: DiffTask & ThreadTask): DiffResul
     ...scriptDifference(scenario, left.plan, right.plan),
     difference: difference && {
       ...difference,
-      parting: partingOf(left.trace!, right.trace!, difference, context),
+      divergence: excerptDivergence(left.trace!, right.trace!, difference, context),
     },
   }
   return {
     ...result,
     difference: result.difference && {
-      sentence: result.difference.sentence,
-      parting: result.difference.parting,
+      message: result.difference.message,
+      divergence: result.difference.divergence,
     },
     json: task.needsJson ? serialize({ type: 'diff', scenario: task.file.name, ...result }) : null,
   }

@@ -1,4 +1,4 @@
-// The worker thread of mutation testing. A trial is one run: a seed, or a guided run (`game`), in
+// The worker thread of mutation testing. A trial is one run: a seed, or a guided run, in
 // which `GuidedSearch` picks the faults as the run proceeds.
 
 import { GuidedSearch } from '../../explore/guided/guided-search.ts'
@@ -111,7 +111,11 @@ export async function createRunner({ code, mutants, mutatesClients }: CodeTask):
     for (const work of listWork(schedule, [seeds], () => tally)) {
       const { first, last } = work.kind === 'seed' ? work.seeds : work
       for (let number = first; number <= last; number++) {
-        const failure = attempt({ scenario, type: work.kind === 'seed' ? 'seed' : 'game', number })
+        const failure = attempt({
+          scenario,
+          type: work.kind === 'seed' ? 'seed' : 'guidedRun',
+          number,
+        })
         if (failure !== null) return { runs: baselineRuns, failure }
       }
     }
@@ -130,7 +134,7 @@ export async function createRunner({ code, mutants, mutatesClients }: CodeTask):
       const scenario = scenarios[index]!
       scenarios[index] = { ...scenario, events: Math.min(scenario.events, limit) }
     }
-    let differed = false
+    let traceChanged = false
     const reachedKeys = new Set<string>()
     for (const { hash, ...trial } of trials) {
       const { reason, ...outcome } = runTrial(trial, vitals)
@@ -139,13 +143,13 @@ export async function createRunner({ code, mutants, mutatesClients }: CodeTask):
         return { type: 'killed', failure: { ...trial, reason: flood } }
       }
       if (reason !== null) return { type: 'killed', failure: { ...trial, reason } }
-      if (outcome.hash !== hash) differed = true
+      if (outcome.hash !== hash) traceChanged = true
       for (const name of outcome.reachedProperties) reachedKeys.add(`${trial.scenario} ${name}`)
     }
     const missing = expectedProperties.find(
       ({ scenario, name }) => !reachedKeys.has(`${scenario} ${name}`),
     )
-    if (missing === undefined) return { type: 'lived', differed }
+    if (missing === undefined) return { type: 'survived', traceChanged }
     const { name, ...trial } = missing
     return { type: 'killed', failure: { ...trial, reason: `no run shows ${name} any more` } }
   }
@@ -154,7 +158,7 @@ export async function createRunner({ code, mutants, mutatesClients }: CodeTask):
     vitals[watchdogLayout.runsOffset]!++
     const scenario = scenarios[index]!
     try {
-      if (type === 'game') {
+      if (type === 'guidedRun') {
         guidedSearches[index] ??= new GuidedSearch(scenario)
         // The `vitals` option receives the watchdog's progress counters.
         const { events, failingRun } = guidedSearches[index].run(number, {

@@ -1,6 +1,6 @@
 import { createFailureSource } from '../../corpus/host.ts'
 import { commandFilter } from '../../credentials/credential-filter.ts'
-import { differenceOf, type Parting, partingOf } from '../../explore/diff.ts'
+import { type Divergence, differenceOf, excerptDivergence } from '../../explore/diff.ts'
 import { formatScript } from '../../explore/explain/script.ts'
 import { createFailureRecord } from '../../explore/replay/create-failure-record.ts'
 import { extendFailure, restrictToFailure } from '../../explore/replay/replay.ts'
@@ -31,10 +31,10 @@ export interface WhatIfResult {
   /** Number of planned faults that were scheduled before the run ended. */
   readonly dueFaults: number
   /**
-   * The first divergence from the original run: its description (`sentence`) and the transcript
-   * lines around it (`parting`). `null` if the runs are identical.
+   * The first divergence from the original run: its description and the transcript
+   * lines around it. `null` if the runs are identical.
    */
-  readonly difference: { readonly sentence: string; readonly parting: Parting } | null
+  readonly difference: { readonly message: string; readonly divergence: Divergence } | null
   /** The replay token of the modified plan, if it fails. */
   readonly token: string | null
 }
@@ -68,8 +68,8 @@ export function compareChangedRun(scenario: Scenario, task: WhatIfTask & ThreadT
     script: formatScript(scenario, changed),
     dueFaults: changed.faults.filter(({ at }) => at <= endedAt).length,
     difference: difference && {
-      sentence: difference.sentence,
-      parting: partingOf(originalRun.trace!, modifiedRun.trace!, difference),
+      message: difference.message,
+      divergence: excerptDivergence(originalRun.trace!, modifiedRun.trace!, difference),
     },
     token:
       property === undefined

@@ -139,7 +139,7 @@ function describeDivergence(scenario: Scenario, options: SimulationOptions): str
   const first = record({})
   for (const repeat of [record({}), record({ states: 'immutable' })]) {
     const difference = differenceOf(first, repeat)
-    if (difference) return new CredentialFilter(scenario).hideInReport(difference.sentence)
+    if (difference) return new CredentialFilter(scenario).hideInReport(difference.message)
   }
   return 'Two fresh runs are identical: the code or lightcone has changed since, or the difference is not visible in any event.'
 }

@@ -105,7 +105,7 @@ describe('lightcone diff', () => {
       scenario: 'ball',
       a: { verdict: 'violated', endedAt: 1_000_000 },
       b: { verdict: 'violated' },
-      difference: { index: 4, differs: 'detail', path: 'word', parting: { parted: 5 } },
+      difference: { index: 4, differs: 'detail', path: 'word', divergence: { divergesAt: 5 } },
     })
   })
 

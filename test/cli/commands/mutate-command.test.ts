@@ -141,16 +141,16 @@ describe('lightcone mutate', () => {
       .split('\n')
       .map((line) => JSON.parse(line))
     expect(two.out).toBe(one.out)
-    expect(told.filter(({ fate }) => fate === 'killed')).toMatchInlineSnapshot(`
+    expect(told.filter(({ status }) => status === 'killed')).toMatchInlineSnapshot(`
       [
         {
           "by": "it has been busy with one event for over 0.5 s; does its handler, or a property, loop for ever?",
           "changed": null,
-          "fate": "killed",
+          "location": "counting/counter.ts:20",
           "original": "sum++",
-          "place": "counting/counter.ts:20",
           "scenario": "counting/two-count",
           "seed": 1,
+          "status": "killed",
           "type": "mutant",
         },
       ]
@@ -171,15 +171,15 @@ describe('lightcone mutate', () => {
     const source = tickingProtocol.replace('TICKS', `${ticks}`).replace('SCENARIO', scenario)
     command.write('ticking/ticker.ts', source)
     const { out } = await command.run(['mutate', 'ticking/ticker.ts', ...quick, '--json'])
-    expect(out).toMatch(new RegExp(`"changed":"true","fate":"killed".*after ${limit} events`))
+    expect(out).toMatch(new RegExp(`"changed":"true","status":"killed".*after ${limit} events`))
     // One more tick is no flood.
-    expect(out).toMatch(/"changed":"\+\+state.ticks <= \d+","fate":"(?!killed)/)
+    expect(out).toMatch(/"changed":"\+\+state.ticks <= \d+","status":"(?!killed)/)
   })
 
   it('mutates code whose result is cached at module level', { tags: 'slow' }, async () => {
     command.write('keeping/square.ts', cachingProtocol)
     const { out } = await command.run(['mutate', 'keeping/square.ts', ...quick, '--json'])
-    expect(out).toMatch(/"original":"value \* value","changed":"value \/ value","fate":"killed"/)
+    expect(out).toMatch(/"original":"value \* value","changed":"value \/ value","status":"killed"/)
   })
 
   it('mutates a placement in its suite, but not the checks', { tags: 'slow' }, async () => {
@@ -190,7 +190,7 @@ describe('lightcone mutate', () => {
     expect(mutants).toContainEqual(
       expect.objectContaining({ changed: 'at <= replicas', by: 'distinct replicas' }),
     )
-    expect(mutants.filter(({ place }) => !place.startsWith('placing/'))).toEqual([])
+    expect(mutants.filter(({ location }) => !location.startsWith('placing/'))).toEqual([])
   })
 
   it('also adds guided runs if the scenario has random faults', { tags: 'slow' }, async () => {
