@@ -8,7 +8,7 @@ import { activeSample } from '../progress/event-sample.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { Micros } from '../simulator/kernel/time.ts'
 import type { NodeInstance } from '../simulator/node/instance/node-instance.ts'
-import type { RuntimeFaultKind } from '../simulator/node/runtime-fault-kinds.ts'
+import type { RuntimeEffect } from '../simulator/node/runtime-fault-kinds.ts'
 import type { LocalOperation } from '../simulator/simulation/calls/local-calls.ts'
 import { trapHints } from '../simulator/simulation/determinism-guard.ts'
 import { captureCallSites, describeCaller } from './describe/call-sites.ts'
@@ -201,13 +201,13 @@ export class EmulatedProcess implements JobOwner {
     return this.clockOrigin + this.readNodeClock(this.blockedTime)
   }
 
-  hasFault(kind: RuntimeFaultKind): boolean {
+  hasFault(kind: RuntimeEffect): boolean {
     return this.host.runtimeFaults?.includes(kind) === true
   }
 
   /** Returns when a timer that starts now is due. `delay` is a whole number of ms, in µs. */
   getTimerDueTime(delay: Micros): Micros {
-    const isEarly = this.hasFault('early-timers') || this.hasFault('coarse-timers')
+    const isEarly = this.hasFault('early-program-timers')
     const dueAt = this.timerClock.getDueTime(this.steadyNow, delay, isEarly)
     this.lateWakeUps?.addTimer(dueAt)
     return dueAt

@@ -1,5 +1,4 @@
-// The race runs in which timers count whole milliseconds, as those of Node.js do. Jitter runs cannot
-// take this over under `races()`, because a released seed must keep its run.
+// The race runs in which timers count whole milliseconds, as those of Node.js do.
 
 import { at, runtimeFault } from '../../simulator/faults/fault.ts'
 import type { ServiceModel } from '../../simulator/simulation/calls/service-model.ts'
@@ -31,7 +30,7 @@ export function listEarlyTimerPlans(
     const base = createBasePlan(scenario, formatRaceSeed(searchNumber, index))
     const faults = nodes
       .filter((node) => node in selectVariant(scenario, base).nodes)
-      .map((node) => at(0, runtimeFault(node, 'coarse-timers')))
+      .map((node) => at(0, runtimeFault(node, 'early-timers')))
     return { ...base, faults: [...faults, ...base.faults] }
   })
 }

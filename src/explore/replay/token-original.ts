@@ -2,8 +2,10 @@
 // therefore keep the original plan too. That is usually too long for a token, but its seed is not.
 
 import { equal } from '../../simulator/data/equal.ts'
+import { restoreDrawnFaults } from '../../simulator/faults/early-timers.ts'
 import { hashText } from '../../simulator/kernel/text-hash.ts'
-import { planOf } from '../../simulator/simulation/scenario/plan.ts'
+import { isJitterSeed } from '../../simulator/simulation/scenario/jitter.ts'
+import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { FailureRecord } from './failure-record.ts'
 import { encodeToken } from './token.ts'
@@ -27,8 +29,16 @@ export function expandToken(
   scenario: Scenario,
   { shrunkFrom, ...failure }: FailureRecord,
 ): FailureRecord {
-  const original = typeof shrunkFrom === 'string' ? planOf(scenario, shrunkFrom) : shrunkFrom
+  const original =
+    typeof shrunkFrom === 'string'
+      ? restoreOriginal(scenario, shrunkFrom, failure.plan)
+      : shrunkFrom
   return { ...failure, fromToken: identifyToken(failure), ...(original && { original }) }
+}
+
+function restoreOriginal(scenario: Scenario, seed: string, shrunk: Plan): Plan {
+  const plan = planOf(scenario, seed)
+  return { ...plan, faults: restoreDrawnFaults(plan.faults, shrunk.faults, isJitterSeed(seed)) }
 }
 
 function identifyToken(failure: FailureRecord): string {

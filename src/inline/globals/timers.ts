@@ -39,19 +39,21 @@ function chooseDelay(node: Incarnation, kind: TimerKind, requested: Micros): Mic
     return getOrCreate(iterationClocks, node, () => new IterationClock(environment)).getDelay(
       ctx.steadyNow,
     )
-  const isCoarse = runtimeFaults?.includes('coarse-timers') === true
-  const isEarly = isCoarse || runtimeFaults?.includes('inline-early-timers') === true
+  const isEarly = runtimeFaults?.includes('early-async-timers') === true
   if (!isEarly && !timerClocks.has(node)) return requested
-  const clock = getOrCreate(
-    timerClocks,
-    node,
-    () => new TimerClock(environment.random(`timers/${node.name}`).bits()),
-  )
+  const clock = getOrCreate(timerClocks, node, () => createTimerClock(node))
   const now = ctx.steadyNow
   // An immediate precedes the timers that were set with it in a callback.
-  if (isCoarse) return Math.max(loopIterationTime + 1, clock.getDueTime(now, requested, true) - now)
+  if (runtimeFaults?.includes('early-first-timers'))
+    return Math.max(loopIterationTime + 1, clock.getDueTime(now, requested, true) - now)
   // The timers that a node sets as it starts precede the fault, and must not be overtaken.
   return clock.getDueTime(now, requested, isEarly && now >= ms(1)) - now
+}
+
+function createTimerClock(node: Incarnation): TimerClock {
+  const { ctx, environment, runtimeFaults } = node.instance
+  const age = runtimeFaults?.includes('early-timers-in-order') ? node.getLatestTimerAge() : Infinity
+  return new TimerClock(environment.random(`timers/${node.name}`).bits(), ctx.steadyNow - age)
 }
 
 /**

@@ -188,16 +188,24 @@ export class Incarnation implements Owner {
     return { name: `${name} ${ownName} ${hashText(source)}`, role }
   }
 
-  /** Sets the timer of `sim.sleep`. Under `coarse-timers`, it still follows those that it outlasts. */
+  /** Sets the timer of `sim.sleep`. Under `early-timers`, it still follows those that it outlasts. */
   sleep(duration: Micros, callback: () => void): void {
     const { environment, runtimeFaults } = this.instance
     const exactEnd = environment.now + duration
     let end = exactEnd
-    if (runtimeFaults?.includes('coarse-timers'))
+    if (runtimeFaults?.includes('early-first-timers'))
       for (const timer of this.timers.values())
         if (timer.dueAt - timer.delay + (timer.duration ?? Infinity) <= exactEnd)
           end = Math.max(end, timer.dueAt)
     this.setTimer('sim.sleep', end - environment.now, callback, duration)
+  }
+
+  /** Returns how long ago its latest pending timeout or interval was set, in µs. */
+  getLatestTimerAge(): Micros {
+    let setAt = -Infinity
+    for (const { name, dueAt, delay } of this.timers.values())
+      if (name === 'setTimeout' || name === 'setInterval') setAt = Math.max(setAt, dueAt - delay)
+    return this.instance.environment.now - setAt
   }
 
   /** Returns the time in µs at which its last pending `sim.sleep` ends; 0 if it has none. */

@@ -4,6 +4,7 @@
 // asked for it, so the code of a crashed or paused node is never resumed.
 
 import { describeFault } from '../../simulator/faults/describe.ts'
+import { markEarlyTimers } from '../../simulator/faults/early-timers.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import { validateFault } from '../../simulator/faults/validate.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -424,7 +425,8 @@ export class TestRun {
     this.watchers.watch(test, checkInvariant, undefined, 'sim.always')
   }
 
-  private inject(fault: Fault): Promise<void> {
+  private inject(given: Fault): Promise<void> {
+    const fault = markEarlyTimers(given)
     const { scenario, control } = this
     const caller = this.getCaller()
     if (scenario !== null) {

@@ -6,7 +6,7 @@ import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
 import { readPacket } from '../../simulator/node/packet.ts'
-import type { RuntimeFaultKind } from '../../simulator/node/runtime-fault-kinds.ts'
+import type { RuntimeEffect } from '../../simulator/node/runtime-fault-kinds.ts'
 import { asyncSources } from '../run/async-sources.ts'
 import type { Incarnation } from '../run/incarnation.ts'
 import { runAtEndOfEvent } from '../run/ownership.ts'
@@ -42,7 +42,7 @@ class NodeNetwork implements SocketHost {
     return this.host.ctx.steadyNow
   }
 
-  hasFault(kind: RuntimeFaultKind): boolean {
+  hasFault(kind: RuntimeEffect): boolean {
     return this.host.runtimeFaults?.includes(kind) === true
   }
 

@@ -9,11 +9,15 @@ import type { Micros } from '../../simulator/kernel/time.ts'
  */
 export class TimerClock {
   private isCoarse = false
-  private lastStartedAt: Micros = -Infinity
+  private lastStartedAt: Micros
   private readonly salt: number
 
-  /** @param salt a number from the run's seed, which selects the wake-up times */
-  constructor(salt: number) {
+  /**
+   * @param salt a number from the run's seed, which selects the wake-up times
+   * @param lastStartedAt when the latest timer was started without this clock
+   */
+  constructor(salt: number, lastStartedAt: Micros = -Infinity) {
+    this.lastStartedAt = lastStartedAt
     this.salt = mix(salt)
   }
 

@@ -1,6 +1,6 @@
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
-import type { RuntimeFaultKind } from '../../simulator/node/runtime-fault-kinds.ts'
+import type { RuntimeEffect } from '../../simulator/node/runtime-fault-kinds.ts'
 import type { SocketActivity } from '../describe/socket-activity.ts'
 import type { Jobs } from '../loop/jobs.ts'
 
@@ -16,7 +16,7 @@ export interface SocketHost {
   readonly jobs: Pick<Jobs, 'context' | 'run'>
   readonly pendingFlushes: { push(endpoint: { readonly isHttp2: boolean; flush(): void }): void }
   refCount: number
-  hasFault(kind: RuntimeFaultKind): boolean
+  hasFault(kind: RuntimeEffect): boolean
   scheduleRequest(kind: 'system', delay: Micros, run: () => void): void
   /** Sets a timer that does not keep the owner alive, and returns a function that cancels it. */
   setSystemTimer(delay: Micros, run: () => void): () => void

@@ -5,6 +5,7 @@ import type { LinkOptions } from '../network/link-behaviour.ts'
 import type { PartitionShape } from '../network/partition.ts'
 import { isFaultAction, tearPhrases } from './call-fault.ts'
 import type { Delay } from './delay.ts'
+import { formatRuntimeKind } from './early-timers.ts'
 import {
   type CallFault,
   type Disconnect,
@@ -68,8 +69,9 @@ export function describeFault(fault: Fault): string {
     }
     case 'writeBack':
       return `write ${fault.file} of ${fault.node} back`
-    case 'disk':
     case 'runtime':
+      return `runtime of ${fault.node}: ${formatRuntimeKind(fault)}${formatDuration(fault.lasts)}`
+    case 'disk':
     case 'database':
       return `${fault.type} of ${fault.node}: ${fault.fault}${formatDuration(fault.lasts)}`
     case 'outage':

@@ -76,6 +76,8 @@ export type Fault<Id extends string = string> =
       readonly type: 'runtime'
       readonly node: Id
       readonly fault: RuntimeFaultKind
+      /** `runtimeFault` sets it on `early-timers`. In a plan, one without it reaches only programs. */
+      readonly version?: 2
       readonly lasts?: Micros
     }
   | Delay<Id>

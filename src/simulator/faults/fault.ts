@@ -1,9 +1,10 @@
 import type { Micros } from '../kernel/time.ts'
 import type { LinkOptions } from '../network/link-behaviour.ts'
-import type { RuntimeFaultKind } from '../node/runtime-fault-kinds.ts'
+import { type RuntimeFaultKind, runtimeFaultKinds } from '../node/runtime-fault-kinds.ts'
 import * as is from '../options/checks.ts'
 import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import type { DiskFaultKind } from '../storage/disk.ts'
+import { markEarlyTimers } from './early-timers.ts'
 import type { Endpoints, Fault, Outage, Place } from './fault-types.ts'
 import { hasCallbackOrFault } from './traits.ts'
 
@@ -220,11 +221,10 @@ export const diskFault = <Id extends string>(
   options: DurationOptions = {},
 ): Fault<Id> => ({ type: 'disk', node, fault, ...checkDurationOptions(options, 'diskFault()') })
 /**
- * Makes a node's Node.js program meet a behaviour of real Node.js that is otherwise not simulated.
+ * Makes a program or an async node meet a behaviour of real Node.js that is otherwise not simulated.
  * `rechunked-tcp` joins and splits the data that it reads, and `early-timers` fires its timers up
- * to 1 ms early; an async node needs `inline-early-timers` for that. Under `reordered-connections`,
- * the data on two of its sockets may arrive in either order. Under `short-writes`, a full disk
- * stores a part of a write.
+ * to 1 ms early or late. Under `reordered-connections`, the data on two of its sockets may arrive
+ * in either order. Under `short-writes`, a full disk stores a part of a program's write.
  * @example
  * faults: [at(0, runtimeFault('server', 'rechunked-tcp'))]
  */
@@ -232,12 +232,13 @@ export const runtimeFault = <Id extends string>(
   node: Id,
   fault: RuntimeFaultKind,
   options: DurationOptions = {},
-): Fault<Id> => ({
-  type: 'runtime',
-  node,
-  fault,
-  ...checkDurationOptions(options, 'runtimeFault()'),
-})
+): Fault<Id> =>
+  markEarlyTimers({
+    type: 'runtime',
+    node,
+    fault: is.oneOf(runtimeFaultKinds)(fault, 'the fault of runtimeFault()'),
+    ...checkDurationOptions(options, 'runtimeFault()'),
+  })
 
 /**
  * Flushes one file to disk without an fsync, as the operating system may. Other files stay

@@ -1,6 +1,7 @@
 import type { PartitionShape } from '../network/partition.ts'
 import type { DiskFaultKind } from '../storage/disk.ts'
 import { isFaultAction } from './call-fault.ts'
+import { getRuntimeKind } from './early-timers.ts'
 import { type Fault, isPermanent, type Outage } from './fault.ts'
 import { getActionTraits } from './message-actions.ts'
 import { getKindAndName, type LocationKind } from './outage.ts'
@@ -19,8 +20,9 @@ export function faultLabel(fault: Fault): string {
     case 'database':
       return `database-${fault.fault}`
     case 'disk':
-    case 'runtime':
       return fault.fault
+    case 'runtime':
+      return getRuntimeKind(fault)
     // An outage hits a whole machine, rack or site (its `place`).
     case 'outage':
       return outageLabel(getKindAndName(fault.place)[0], fault.fault)

@@ -3,10 +3,11 @@ import { UsageError } from '../kernel/errors.ts'
 import { didYouMean } from '../kernel/nearest.ts'
 import { parseTime } from '../kernel/time.ts'
 import type { PartitionShape } from '../network/partition.ts'
-import type { DatabaseFaultKind, RuntimeFaultKind } from '../node/runtime-fault-kinds.ts'
+import type { DatabaseFaultKind } from '../node/runtime-fault-kinds.ts'
 import type { DiskFaultKind } from '../storage/disk.ts'
 import { tearPoints } from '../storage/torn-write.ts'
 import { atCall, tearPhrases } from './call-fault.ts'
+import { markEarlyTimers, markFaultEntry, parseRuntimeFault } from './early-timers.ts'
 import type { CallAction, Disconnect, Fault, FaultType, TimedFault } from './fault.ts'
 import { getActionTraits, messageActions } from './message-actions.ts'
 import { parseLinkChange, toPerMillion } from './parse-link-change.ts'
@@ -236,8 +237,8 @@ const rulesByType: Readonly<Record<Exclude<FaultType, 'call'>, GrammarRule | Gra
   ),
   runtime: defineRule(
     'runtime of n1: early-timers',
-    `runtime of (?<node>\\S+): (?<fault>\\S+)${optionalDuration}`,
-    ({ node, fault }) => ({ type: 'runtime', node: node!, fault: fault as RuntimeFaultKind }),
+    `runtime of (?<node>\\S+): (?<kind>\\S+(?: \\(.+\\))?)${optionalDuration}`,
+    ({ node, kind }) => parseRuntimeFault(node!, kind!),
   ),
 }
 
@@ -250,7 +251,7 @@ const grammar = Object.values(rulesByType).flat()
  */
 export function parseFault(text: string): Fault {
   const trimmed = text.trim()
-  if (trimmed.startsWith('{')) return parseJson(trimmed) as Fault
+  if (trimmed.startsWith('{')) return markEarlyTimers(parseJson(trimmed) as Fault)
   if (trimmed.endsWith(foreverSuffix))
     return { ...parseFault(trimmed.slice(0, -foreverSuffix.length)), permanent: true } as Fault
   // The text of a fault at a call may contain that of any other fault.
@@ -287,7 +288,7 @@ export function parseTimedFault(text: string): TimedFault {
       throw new UsageError(
         `Expected a fault with its time, {"at": 120000, "fault": { … }} with whole µs, got '${line}'.`,
       )
-    return value as TimedFault
+    return markFaultEntry(value as TimedFault)
   }
   const captures = timedFaultPattern.exec(line)?.groups
   const untimed = line.replace(linePrefix, '')

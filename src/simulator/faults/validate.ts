@@ -9,6 +9,7 @@ import { formatValue, invalid, locate } from '../options/messages.ts'
 import { diskFaultKinds } from '../storage/disk.ts'
 import { tearPoints } from '../storage/torn-write.ts'
 import { isAtDiskChange, isFaultAction } from './call-fault.ts'
+import { getRuntimeKind, type RuntimeFault } from './early-timers.ts'
 import {
   type CallFault,
   type Disconnect,
@@ -54,6 +55,10 @@ const forgedMessage = is.satisfying<unknown>(
 )
 const outage = is.oneOf(['crash', 'wipe', 'pause', 'isolate'])
 const place = is.options({ machine: is.name(), rack: is.name(), site: is.name() })
+const checkRuntimeFault = is.options(
+  { type, node, fault: is.oneOf(runtimeFaultKinds), version: is.oneOf([2]), lasts },
+  ['node', 'fault'],
+)
 
 /** The fields of each type of fault, and which of them are required. */
 const faultChecks: Readonly<Record<Fault['type'], is.Check<unknown>>> = {
@@ -99,7 +104,11 @@ const faultChecks: Readonly<Record<Fault['type'], is.Check<unknown>>> = {
   clockDrift: is.options({ type, node, drift: checkDrift, lasts }, ['node', 'drift']),
   writeBack: is.options({ type, node, file: is.name() }, ['node', 'file']),
   disk: is.options({ type, node, fault: is.oneOf(diskFaultKinds), lasts }, ['node', 'fault']),
-  runtime: is.options({ type, node, fault: is.oneOf(runtimeFaultKinds), lasts }, ['node', 'fault']),
+  runtime: (fault, where) =>
+    checkRuntimeFault(
+      { ...(fault as RuntimeFault), fault: getRuntimeKind(fault as RuntimeFault) },
+      where,
+    ),
   outage: is.options({ type, fault: outage, place, lasts }, ['fault', 'place']),
   replay: is.options({ type, from: node, to: node, back: index }),
   alter: is.options(

@@ -7,13 +7,9 @@ export const runtimeFaultKinds = [
   'rechunked-tcp',
   /**
    * Timers count whole milliseconds, and so fire up to 1 ms early or late, as measured by the
-   * program's clocks.
+   * node's clocks.
    */
   'early-timers',
-  /** The same for an async node of an inline test, which ignores `early-timers` in saved plans. */
-  'inline-early-timers',
-  /** The same for any real code. At time 0, it also covers the timers that a node sets as it starts. */
-  'coarse-timers',
   /** Data from one node may arrive before its earlier data on another connection. */
   'reordered-connections',
   /** Under the disk fault `full`, files can be created, and each takes half of one more write. */
@@ -22,6 +18,16 @@ export const runtimeFaultKinds = [
 
 /** A kind of runtime fault. */
 export type RuntimeFaultKind = (typeof runtimeFaultKinds)[number]
+
+/** What a runtime fault does to a node. `faults/early-timers.ts` says which fault has which. */
+export type RuntimeEffect =
+  | Exclude<RuntimeFaultKind, 'early-timers'>
+  | 'early-program-timers'
+  | 'early-async-timers'
+  /** A fault at time 0 also covers the timers that a node sets as it starts. */
+  | 'early-first-timers'
+  /** An async node's first early timer does not overtake an exact one. */
+  | 'early-timers-in-order'
 
 export const databaseFaultKinds = ['restart', 'failover', 'demotion'] as const
 

@@ -1,6 +1,7 @@
 import { clone } from '../data/clone.ts'
 import { mapToIndexes } from '../data/collections.ts'
 import { isAtDiskChange } from '../faults/call-fault.ts'
+import { listRuntimeEffects } from '../faults/early-timers.ts'
 import type { States } from '../faults/fault.ts'
 import { failsCalls, isServiceFaults } from '../faults/service-faults.ts'
 import { isIntrusion } from '../faults/traits.ts'
@@ -292,10 +293,13 @@ function schedulePlan(plan: Plan, eventList: EventList, clusterEvents: ClusterEv
   for (const { at, fault } of plan.faults)
     if (fault.type !== 'call') eventList.schedule(at, entryKinds.fault, -1, fault, plannedFault)
   if (scenario.healAt !== null) eventList.schedule(scenario.healAt, entryKinds.heal, -1, null)
-  // Nodes start before the faults of time 0, and this one must cover their first timers.
-  for (const { at, fault } of plan.faults)
-    if (at === 0 && fault.type === 'runtime' && fault.fault === 'coarse-timers')
-      clusterEvents.getInstance(fault.node).runtimeFaults = [fault.fault]
+  // Nodes start before the faults of time 0, and early timers must include their first ones.
+  for (const { at, fault } of plan.faults) {
+    if (at > 0 || fault.type !== 'runtime') continue
+    const effects = listRuntimeEffects(fault)
+    if (effects.includes('early-first-timers'))
+      clusterEvents.getInstance(fault.node).runtimeFaults = effects
+  }
 }
 
 function createDriverControl(components: RunComponents, plan: Plan): DriverControl {

@@ -1,5 +1,6 @@
 import type { History } from '../checkers/history.ts'
 import { cloneGraph, type GraphCopy } from '../data/clone.ts'
+import { markEarlyTimers } from '../faults/early-timers.ts'
 import type { CallFault, Fault, States, TimedFault } from '../faults/fault.ts'
 import { validateFault } from '../faults/validate.ts'
 import { activities, runAsActivity } from '../kernel/activity.ts'
@@ -341,8 +342,9 @@ export class Simulation {
     this.guard(() => {
       this.start()
       this.isExhausted = false
-      this.injected.push({ afterEvents: this.events, at: this.now, fault })
-      this.components.clusterEvents.inject(fault)
+      const marked = markEarlyTimers(fault)
+      this.injected.push({ afterEvents: this.events, at: this.now, fault: marked })
+      this.components.clusterEvents.inject(marked)
     })
   }
 

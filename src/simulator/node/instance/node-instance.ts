@@ -13,7 +13,7 @@ import type {
   WorkItem,
 } from '../node-environment.ts'
 import { getPersistentState, readDurable } from '../persistent-state.ts'
-import type { RuntimeFaultKind } from '../runtime-fault-kinds.ts'
+import type { RuntimeEffect } from '../runtime-fault-kinds.ts'
 import { createState, type NodeInput, recoverState, step } from '../step.ts'
 import { ChangeTracking } from './change-tracking.ts'
 import type { NodeClock } from './clock.ts'
@@ -55,7 +55,7 @@ export class NodeInstance implements RunningNode {
   dirtyTracker: DirtyTracker | null = null
   clock: NodeClock | null = null
   /** The active faults of the emulated Node.js runtime; `null` if there are none. */
-  runtimeFaults: readonly RuntimeFaultKind[] | null = null
+  runtimeFaults: readonly RuntimeEffect[] | null = null
   /** Set from the SIGTERM of a `deploy` until the node stops. Its process calls it as it exits. */
   onExit: (() => void) | null = null
   /** The running generator of a node written as a generator function; otherwise `null`. */

@@ -1,3 +1,4 @@
+import { listRuntimeEffects } from '../../faults/early-timers.ts'
 import { type Fault, isPermanent } from '../../faults/fault.ts'
 import { faultLabel } from '../../faults/label.ts'
 import { expandOutage } from '../../faults/outage.ts'
@@ -239,7 +240,8 @@ export class FaultInjector {
       else if (fault.type === 'disk') diskFaults.add(fault.fault)
       else if (fault.node !== instance.id) continue
       else if (fault.type === 'slow') slowdown = fault.factor
-      else instance.runtimeFaults = [...(instance.runtimeFaults ?? []), fault.fault]
+      else
+        instance.runtimeFaults = [...(instance.runtimeFaults ?? []), ...listRuntimeEffects(fault)]
     }
     instance.slowdown = slowdown
     target.updateSpeed(instance)

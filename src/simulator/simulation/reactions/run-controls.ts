@@ -1,3 +1,4 @@
+import { markEarlyTimers } from '../../faults/early-timers.ts'
 import type { Fault, TimedFault } from '../../faults/fault.ts'
 import { validateFault } from '../../faults/validate.ts'
 import type { Micros } from '../../kernel/time.ts'
@@ -74,7 +75,8 @@ export class RunControls {
    * @param follows A message that must have left first, even if that is after `at`.
    * @throws UsageError, which names `source`, if the fault is invalid.
    */
-  inject(fault: Fault, at: Micros, source: string, follows?: OutgoingMessage): void {
+  inject(given: Fault, at: Micros, source: string, follows?: OutgoingMessage): void {
+    const fault = markEarlyTimers(given)
     const { scenario } = this
     validateFault(fault, this.listNodes(), Object.keys(scenario.versions), source, () =>
       Object.values(getNodeLocations(scenario)),

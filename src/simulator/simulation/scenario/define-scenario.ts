@@ -1,4 +1,5 @@
 import { bindProperties } from '../../checkers/parts/part-properties.ts'
+import { markFaultEntry } from '../../faults/early-timers.ts'
 import type { States } from '../../faults/fault.ts'
 import { isServiceFaults } from '../../faults/service-faults.ts'
 import { isReportBundle } from '../../kernel/report-bundle.ts'
@@ -118,7 +119,9 @@ function buildScenario<const N extends Nodes>(
   const { healAt, swarm, guidedSwarm } = parts
   if (swarm !== undefined) checkSwarm(swarm, parts.title, variable)
   if (guidedSwarm !== undefined) checkSwarm(guidedSwarm, parts.title, variable)
-  const faults = (parts.faults ?? []) as readonly FaultSource[]
+  const faults = ((parts.faults ?? []) as readonly FaultSource[]).map((source) =>
+    'fault' in source ? markFaultEntry(source) : source,
+  )
   const verify = (parts.verify ?? null) as VerifyBounds | null
   return Object.freeze({
     title: parts.title,

@@ -12,9 +12,13 @@ export function formatJitterSeed(number: number): string {
   return `jitter ${number}`
 }
 
+export function isJitterSeed(seed: string): boolean {
+  return /^jitter -?\d+$/.test(seed)
+}
+
 /** Returns no faults for an ordinary seed. */
 export function listJitterFaults(scenario: Scenario, seed: string): TimedFault[] {
-  if (!/^jitter -?\d+$/.test(seed) || scenario.healAt === 0) return []
+  if (!isJitterSeed(seed) || scenario.healAt === 0) return []
   return Object.keys(scenario.nodes)
     .filter((node) => scenario.nodes[node]!.definition.isReal)
     .flatMap((node) =>
@@ -32,7 +36,6 @@ export function listServiceJitter({ nodes, faults }: Scenario, node: string): Ru
     .filter(isServiceFaults)
     .flatMap(({ service }) => (service.nodes?.includes(node) === false ? [] : service.jitterKinds))
   const kinds: RuntimeFaultKind[] = allowed.includes('rechunked-tcp') ? ['rechunked-tcp'] : []
-  if (allowed.includes('early-timers') && !isDriver)
-    kinds.push('early-timers', 'inline-early-timers')
+  if (allowed.includes('early-timers') && !isDriver) kinds.push('early-timers')
   return kinds
 }

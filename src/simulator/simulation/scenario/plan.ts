@@ -1,4 +1,5 @@
 import { getOrCreate } from '../../data/collections.ts'
+import { markFaultEntry } from '../../faults/early-timers.ts'
 import type { Fault, TimedFault } from '../../faults/fault.ts'
 import {
   type FaultOutlook as FaultContext,
@@ -188,7 +189,7 @@ export function drawFaults(
       faults.push(hasPredicate ? { at, fault: { ...fault, where: index } } : source)
     }
   }
-  return sortByTime(faults)
+  return sortByTime(faults.map(markFaultEntry))
 }
 
 /**
