@@ -9,7 +9,7 @@ import type { NodeId } from '../../simulator/node/context.ts'
 import type { NodeSpec } from '../../simulator/node/definition.ts'
 import type { PropertyReport } from '../../simulator/simulation/properties/property-checker.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
-import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
+import { type Plan, redrawPlan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Run, Simulation } from '../../simulator/simulation/simulation.ts'
 import type { SentMessage } from '../../simulator/simulation/transport/pinned-network.ts'
@@ -118,7 +118,7 @@ export function recordRun(
   buildCharts?: (run: Run) => RunCharts | null,
 ): Recording {
   const simulation = new Simulation(scenario, { plan, record: true, recordSent: true })
-  const isModified = !equal(plan, planOf(scenario, plan.seed))
+  const isModified = !equal(plan, redrawPlan(scenario, plan))
   scenario = simulation.scenario
   const journal = simulation.journal!
   const steps = prepareReport(() => sampleEachStep(simulation, () => journal.length))

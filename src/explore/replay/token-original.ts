@@ -5,7 +5,7 @@ import { equal } from '../../simulator/data/equal.ts'
 import { restoreDrawnFaults } from '../../simulator/faults/early-timers.ts'
 import { hashText } from '../../simulator/kernel/text-hash.ts'
 import { isJitterSeed } from '../../simulator/simulation/scenario/jitter.ts'
-import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
+import { type Plan, redrawPlan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { FailureRecord } from './failure-record.ts'
 import { encodeToken } from './token.ts'
@@ -18,7 +18,8 @@ export function encodeTokenWithOriginal(
 ): string {
   const { original } = failure
   if (original === undefined) return encodeToken(failure)
-  if (equal(original, planOf(scenario, original.seed)))
+  // The token has only the shrunk plan's parameters.
+  if (equal(original, redrawPlan(scenario, { ...failure.plan, seed: original.seed })))
     return encodeToken({ ...failure, shrunkFrom: original.seed })
   const token = encodeToken({ ...failure, shrunkFrom: original })
   return token.length <= lengthMax ? token : encodeToken({ ...failure, isShrunk: true })
@@ -37,7 +38,7 @@ export function expandToken(
 }
 
 function restoreOriginal(scenario: Scenario, seed: string, shrunk: Plan): Plan {
-  const plan = planOf(scenario, seed)
+  const plan = redrawPlan(scenario, { ...shrunk, seed })
   return { ...plan, faults: restoreDrawnFaults(plan.faults, shrunk.faults, isJitterSeed(seed)) }
 }
 

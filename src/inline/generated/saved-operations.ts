@@ -7,7 +7,7 @@ import {
   isOperationReference,
 } from '../../explore/shrink/generated-operations.ts'
 import { equal } from '../../simulator/data/equal.ts'
-import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
+import { type Plan, redrawPlan } from '../../simulator/simulation/scenario/plan.ts'
 import { describeSavedInputs } from '../../testing/fast-check/saved-inputs.ts'
 import type { InlineScenario } from '../inline-scenario.ts'
 import { testNodeName } from '../run/test-run.ts'
@@ -28,8 +28,10 @@ export function describeOutdatedOperations(
 ): string | null {
   const stored = plan.operations[testNodeName] ?? []
   if (stored.every(isOperationReference)) return null
-  const { seed, operations: found } = failure.original ?? failure.plan
-  const draw = (each: string) => planOf(scenario, each).operations[testNodeName] ?? []
+  const saved = failure.original ?? failure.plan
+  const { seed, operations: found } = saved
+  const draw = (each: string) =>
+    redrawPlan(scenario, { ...saved, seed: each }).operations[testNodeName] ?? []
   const withoutTexts = (operations: readonly unknown[] = []) =>
     operations.map((it) => (isOperationReference(it) ? null : it))
   const hasChanged =

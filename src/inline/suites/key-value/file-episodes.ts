@@ -117,11 +117,11 @@ function createEpisode(by: Stop, draw: (random: Random, by: Stop) => Step[]): Ep
 }
 
 export const fileEpisodes = {
-  'kills-in-writes': createEpisode('kill', stopInWrites),
-  'kills-in-catch-up': createEpisode('kill', stopInCatchUp),
-  'kills-in-recovery': createEpisode('kill', stopInRecovery),
-  'power-loss-in-writes': createEpisode('crash', stopInWrites),
-  'power-loss-in-catch-up': createEpisode('crash', stopInCatchUp),
-  'power-loss-in-recovery': createEpisode('crash', stopInRecovery),
   'torn-writes': createEpisode('crash', tearWrites),
+  'kills-in-catch-up': createEpisode('kill', stopInCatchUp),
+  'power-loss-in-writes': createEpisode('crash', stopInWrites),
+  'kills-in-writes': createEpisode('kill', stopInWrites),
+  'power-loss-in-catch-up': createEpisode('crash', stopInCatchUp),
+  'kills-in-recovery': createEpisode('kill', stopInRecovery),
+  'power-loss-in-recovery': createEpisode('crash', stopInRecovery),
 }

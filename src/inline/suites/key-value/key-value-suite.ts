@@ -89,6 +89,7 @@ export function checkKeyValue(
   } = swarm ?? {}
   is.list(is.oneOf([...new Set(allowed), 'none']))(faults, 'swarm.faults of checkConformance()')
   const rough = planRoughRuns(suite, servers)
+  if (options.seed !== undefined) rough.checkSeed(options.seed)
 
   const getSettings = (parameters: Parameters): RunSettings => {
     const start = adapter.setup ? computeSetupTime(deadline, timeout) : 0
@@ -169,8 +170,8 @@ export function checkKeyValue(
       listLaterNodes: (parameters) => getSettings(parameters).spares,
       explainSkippedOperations: (steps) => explainSkippedChanges(steps as Step[], suite),
       withShortDeadline: shortDeadline.activate,
-      fixParameters(seed) {
-        const roughTurn = rough.selectTurn(seed)
+      fixParameters(seed, saved) {
+        const roughTurn = rough.selectTurn(seed, saved)
         if (roughTurn !== null) return roughTurn
         if (seed === adapterCheck) return { faults: adapterCheck, servers: servers[0]!, delay: 0 }
         return /^[1-9]\d*$/.test(seed) ? selectTurn(faults, Number(seed)) : {}

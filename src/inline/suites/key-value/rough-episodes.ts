@@ -101,9 +101,11 @@ function drawAbortedRequest(random: Random, how: Stop, messageCount: number): St
   ]
 }
 
+/** A short search gets to only the first of these. */
 export const roughEpisodes = {
   overwrites: {
     needs: [],
+    runs: 3,
     draw(random, tolerates) {
       const how = drawStop(random, tolerates)
       // The last, short series is appended to what the servers have just recovered.
@@ -119,6 +121,7 @@ export const roughEpisodes = {
   },
   'catch-up': {
     needs: [],
+    runs: 3,
     draw(random, tolerates) {
       const how = drawStop(random, tolerates)
       return repeat(random, 3, () => {
@@ -142,29 +145,25 @@ export const roughEpisodes = {
       })
     },
   },
-  // The old leader has uncommitted writes, which a few new entries or a snapshot must replace.
-  'deposed-leader': {
+  'failed-request': {
     needs: ['partitions'],
+    needsLinearizability: true,
+    runs: 3,
     draw(random, tolerates) {
       const how = drawStop(random, tolerates)
-      return repeat(random, 3, (index) => [
-        ...update(random, leader, 4),
-        isolate('leader'),
-        { type: 'delete', to: leader, key: 'acknowledged' },
-        ...Array.from({ length: random.pick([1, 4, 12]) }, () => put(leader)),
-        poll(followers, 'put'),
-        ...update(random, followers, index === 0 ? 1 : random.pick([2, 8, 24])),
-        wait(random.pick([0.01, 1])),
-        heal,
-        wait(random.pick([1, 2])),
-        ...(random.chance(2, 3) ? [stop(how, leader)] : []),
-        ...handOver('leader'),
-      ])
+      // After two messages, a follower has taken part in the first phase without the leader knowing.
+      const messageCounts = [2, random.pick([1, 3, 4])]
+      return repeat(random, 6, (index) =>
+        index % 3 === 1
+          ? drawAbortedRequest(random, how, messageCounts.shift()!)
+          : drawIsolatedRequest(),
+      )
     },
   },
   // A follower forwards a write, and retries it with a server that has never seen the first attempt.
   'lost-reply': {
     needs: ['partitions'],
+    runs: 2,
     draw(random, tolerates) {
       const how = drawStop(random, tolerates)
       return repeat(random, 6, (index) => [
@@ -192,18 +191,25 @@ export const roughEpisodes = {
       ])
     },
   },
-  'failed-request': {
+  // The old leader has uncommitted writes, which a few new entries or a snapshot must replace.
+  'deposed-leader': {
     needs: ['partitions'],
-    needsLinearizability: true,
+    runs: 2,
     draw(random, tolerates) {
       const how = drawStop(random, tolerates)
-      // After two messages, a follower has taken part in the first phase without the leader knowing.
-      const messageCounts = [2, random.pick([1, 3, 4])]
-      return repeat(random, 6, (index) =>
-        index % 3 === 1
-          ? drawAbortedRequest(random, how, messageCounts.shift()!)
-          : drawIsolatedRequest(),
-      )
+      return repeat(random, 3, (index) => [
+        ...update(random, leader, 4),
+        isolate('leader'),
+        { type: 'delete', to: leader, key: 'acknowledged' },
+        ...Array.from({ length: random.pick([1, 4, 12]) }, () => put(leader)),
+        poll(followers, 'put'),
+        ...update(random, followers, index === 0 ? 1 : random.pick([2, 8, 24])),
+        wait(random.pick([0.01, 1])),
+        heal,
+        wait(random.pick([1, 2])),
+        ...(random.chance(2, 3) ? [stop(how, leader)] : []),
+        ...handOver('leader'),
+      ])
     },
   },
   ...fileEpisodes,

@@ -1,7 +1,5 @@
-// Decides which episode each rough run of the key-value suite has. Labels such as `rough run 7`
-// replay through the order of `round`, so that is a format. Every other rough episode gets runs with
-// its name in their labels, such as `rough run 1 of replace-all`. A new episode is therefore drawn
-// without an entry here, and changes no other run.
+// Decides which episode each rough run of the key-value suite has. A run's label names its episode,
+// as in `rough run 2 of catch-up`, so a new episode changes the run of no other label.
 
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import {
@@ -10,112 +8,96 @@ import {
   parseRoughSeries,
 } from '../../../simulator/simulation/scenario/rough-runs.ts'
 import type { Parameters, RoughSettings } from '../../../simulator/simulation/scenario/scenario.ts'
-import { type EpisodeName, episodes, isRoughEpisode, listEpisodes } from './episodes.ts'
+import {
+  changesMembers,
+  type EpisodeName,
+  episodes,
+  isRoughEpisode,
+  listEpisodes,
+} from './episodes.ts'
 import type { Suite } from './settings.ts'
 
-/** The rough runs of 50 seeds. Episodes that draw much of their course have several. */
-const round: readonly EpisodeName[] = [
-  'overwrites',
-  'catch-up',
-  'failed-request',
-  'lost-reply',
-  'torn-writes',
-  'deposed-leader',
-  'kills-in-catch-up',
-  'failed-request',
-  'power-loss-in-writes',
-  'overwrites',
-  'catch-up',
-  'kills-in-writes',
-  'lost-reply',
-  'power-loss-in-catch-up',
-  'failed-request',
-  'deposed-leader',
-  'kills-in-recovery',
-  'catch-up',
-  'power-loss-in-recovery',
-  'overwrites',
-]
 const seedsPerRound = 50
 
-const fileKills: readonly EpisodeName[] = [
-  'kills-in-catch-up',
-  'kills-in-writes',
-  'kills-in-recovery',
-]
+/**
+ * The runs in a round besides those that change the members. If some episodes do not apply to a
+ * store, the others get their runs.
+ */
+const storageRunsMin = 20
 
 interface RoughPlan {
   readonly quota: NonNullable<RoughSettings['quota']>
-  /** Returns the parameters that a seed label fixes; `null` if it is not that of a rough run. */
-  selectTurn(seed: string): Parameters | null
+  /** @throws UsageError if the seed is that of a rough run, and names no episode that applies. */
+  checkSeed(seed: string | number): void
+  /**
+   * Returns the parameters that a seed label fixes; `null` if it is not that of a rough run.
+   * @param saved Those of a saved plan with this label, which may name no episode.
+   */
+  selectTurn(seed: string, saved?: Parameters): Parameters | null
 }
 
 /** @param sizes The option `servers`. */
 export function planRoughRuns(suite: Suite, sizes: readonly number[]): RoughPlan {
-  const applicable = listEpisodes(suite)
-  const names = round.filter((name) => applicable.includes(name))
+  const names = listEpisodes(suite).filter(isRoughEpisode)
   // A store without fsync often overwrites its files in place, which must not hide its other bugs.
-  const last =
-    suite.tolerates.powerLoss === false ? names.filter((name) => fileKills.includes(name)) : []
-  const others = names.filter((name) => !last.includes(name))
-  const turns = [
-    ...round.slice(last.length).map((_, index) => others[index % others.length]!),
-    ...last,
-  ]
-  const named = applicable.filter((name) => isRoughEpisode(name) && !round.includes(name))
-  const order = orderSeries(named, sizes.length, turns.length - last.length)
-  order.push(...last.map(() => undefined))
+  const last = names.filter(
+    (name) => episodes[name].needsFiles && suite.tolerates.powerLoss === false,
+  )
+  const first = names.filter((name) => !last.includes(name))
+  const round = [...orderRuns(first, sizes.length, storageRunsMin - last.length), ...last]
+  const findEpisode = (name: unknown) => names.find((other) => other === name)
   return {
     quota: {
-      runs: order.length,
+      runs: round.length,
       seeds: seedsPerRound,
       heldBack: last.length,
-      formatSeed: (index, firstNumber) => formatLabel(order, index, firstNumber),
+      formatSeed: (index, firstNumber) => formatLabel(round, index, firstNumber),
     },
-    selectTurn(seed) {
+    checkSeed(seed) {
+      if (parseRoughNumber(seed) !== null && !findEpisode(parseRoughSeries(seed)))
+        throw new UsageError(
+          `The seed '${seed}' names no episode that applies to this adapter and its options, as 'rough run 1 of catch-up' does. Check its spelling, the adapter's addServer and removeServer, and the option tolerates.`,
+        )
+    },
+    selectTurn(seed, saved) {
       const number = parseRoughNumber(seed)
       if (number === null) return null
-      const series = parseRoughSeries(seed)
-      if (series === undefined) {
-        const faults = turns.at((number - 1) % turns.length)!
-        // The episodes of the seeds otherwise never meet a store that has compacted its log.
-        return { faults, episodes: faults === 'overwrites' ? 3 : 1 }
-      }
-      const faults = named.find((name) => name === series)
-      if (faults === undefined)
-        throw new UsageError(
-          `The seed '${seed}' names no episode that applies to this adapter and its options. Check its spelling, the adapter's addServer and removeServer, and the option tolerates.`,
-        )
-      const isSized = episodes[faults].runs === 'each-size'
+      const faults = findEpisode(parseRoughSeries(seed) ?? saved?.faults) ?? names[0]!
       const servers = sizes.at((number - 1) % sizes.length)!
-      return { faults, episodes: 1, ...(isSized && { servers }) }
+      return {
+        faults,
+        // The episodes of the seeds otherwise never meet a store that has compacted its log.
+        episodes: faults === 'overwrites' ? 3 : 1,
+        ...(episodes[faults].runs === 'each-size' && { servers }),
+      }
     },
   }
 }
 
-/** The series of each run in 50 seeds: an episode's name, or `undefined` for a run of `round`. */
-type Order = (EpisodeName | undefined)[]
-
-/** The episodes for each size come first. The others alternate with the runs of `round`. */
-function orderSeries(names: readonly EpisodeName[], sizeCount: number, turnCount: number): Order {
-  const repeat = (name: EpisodeName, length: number) => Array.from({ length }, () => name)
-  const order: Order = []
-  const others: EpisodeName[] = []
-  for (const name of names) {
-    const { runs = 1 } = episodes[name]
-    if (runs === 'each-size') order.push(...repeat(name, sizeCount))
-    else others.push(...repeat(name, runs))
-  }
-  for (let turn = 0; turn < turnCount; turn++) order.push(undefined, ...others.splice(0, 1))
-  return [...order, ...others]
+/** The episodes for each size come first. Other changes of the members alternate with the rest. */
+function orderRuns(names: EpisodeName[], sizeCount: number, storageRuns: number): EpisodeName[] {
+  const sized = names.filter((name) => episodes[name].runs === 'each-size')
+  const others = takeTurns(names.filter((name) => !sized.includes(name)))
+  const changes = others.filter(changesMembers)
+  const storage = others.filter((name) => !changesMembers(name))
+  const order = sized.flatMap((name) => Array<EpisodeName>(sizeCount).fill(name))
+  for (let turn = 0; turn < Math.max(storageRuns, storage.length); turn++)
+    order.push(storage[turn % storage.length]!, ...changes.splice(0, 1))
+  return [...order, ...changes]
 }
 
-/** Each series counts its own runs. */
-function formatLabel(order: Order, index: number, firstNumber: number): string {
-  const position = index % order.length
-  const series = order[position]
-  const countRuns = (runs: Order) => runs.filter((other) => other === series).length
-  const earlierRounds = Math.floor(index / order.length)
-  const earlierRuns = earlierRounds * countRuns(order) + countRuns(order.slice(0, position))
-  return formatRoughSeed(firstNumber + earlierRuns, series)
+/** Lists the runs of episodes, so that each has its first before any has its second. */
+function takeTurns(names: EpisodeName[], turn = 0): EpisodeName[] {
+  const remaining = names.filter((name) => turn < Number(episodes[name].runs ?? 1))
+  return remaining.length === 0 ? [] : [...remaining, ...takeTurns(remaining, turn + 1)]
+}
+
+/** Each episode counts its own runs. */
+function formatLabel(round: EpisodeName[], index: number, firstNumber: number): string {
+  const position = index % round.length
+  const name = round[position]
+  const countRuns = (runs: EpisodeName[]) => runs.filter((other) => other === name).length
+  const earlierRounds = Math.floor(index / round.length)
+  const earlierRuns = earlierRounds * countRuns(round) + countRuns(round.slice(0, position))
+  return formatRoughSeed(firstNumber + earlierRuns, name)
 }

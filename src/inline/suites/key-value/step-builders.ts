@@ -18,7 +18,7 @@ export interface Episode {
   /** Set if it changes the members: the function of the adapter without which it is pointless. */
   readonly needsMethod?: ChangeMethod
   /**
-   * For a rough episode outside the released round of `rough-turns.ts`: its runs in 50 seeds.
+   * For a rough episode: its runs in 50 seeds. One that draws much of its course needs several.
    * @defaultValue 1
    */
   readonly runs?: number | 'each-size'

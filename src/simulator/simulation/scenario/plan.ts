@@ -120,6 +120,13 @@ export function planOf(scenario: Scenario, seed: Seed | RandomSource): Plan {
   return runAsActivity(activities.planning, () => createPlanWithout([], scenario, chosen))
 }
 
+/** Returns the plan that the seed of a saved plan gives. */
+export function redrawPlan(scenario: Scenario, saved: Pick<Plan, 'seed' | 'parameters'>): Plan {
+  const { fixParameters: fix } = scenario
+  const fixed = fix && { ...scenario, fixParameters: (seed: string) => fix(seed, saved.parameters) }
+  return planOf(fixed ?? scenario, saved.seed)
+}
+
 function isRandomSource(seed: Seed | RandomSource): seed is RandomSource {
   return typeof seed === 'object' && typeof seed?.int === 'function'
 }

@@ -181,8 +181,11 @@ export interface Scenario {
   readonly verify: VerifyBounds | null
   /** The scenario's parameters and builder; `null` if it declares no parameters. */
   readonly variable: Variable | null
-  /** @internal Replaces some of the values that a seed draws from `swarm`. */
-  readonly fixParameters?: (seed: string) => Parameters
+  /**
+   * @internal Replaces some of the values that a seed draws from `swarm`. `redrawPlan` passes those
+   * of a saved plan, in case its label does not determine them.
+   */
+  readonly fixParameters?: (seed: string, saved?: Parameters) => Parameters
   /** @internal Formats an operation of a plan for reports. */
   readonly describeOperation?: (operation: unknown) => string
   /** @internal Within `body`, runs wait less long for progress before they fail. */

@@ -57,9 +57,9 @@ it('a torn write is shrunk, told, saved, replayed and passed by the fix', {
   const { adapter, tolerates } = loadVariant('torn-tail')
   const options = { title: 'store', corpus: createCorpus(), tolerates }
   const { message } = await catchFailure(
-    check(adapter, { ...options, seed: 'rough run 5', save: true }),
+    check(adapter, { ...options, seed: 'rough run 1 of torn-writes', save: true }),
   )
-  expect(message.match(/operation#\d+: test: /g)).toHaveLength(2)
+  expect(message.match(/operation#\d+: test: /g)).toHaveLength(1)
   expect(message).toContain('in the middle of the write')
   const replay = { ...options, seeds: 1 }
   expect((await fail(adapter, replay)).message).toContain('still fails')
@@ -79,14 +79,22 @@ it.each(['partitions', 'none', 'contention', 'catch-up'])(
 )
 
 describe('rough runs', () => {
+  it('need an episode in their seed', () => {
+    expect(() => check(createSingleCopyStore(), { seed: 'rough run 5' })).toThrow(
+      'names no episode',
+    )
+  })
+
   it('take turns with the seeds, unless swarm.faults is given', { tags: 'slow' }, async () => {
     const listSeeds = async (options) => {
       const seeds = new Set<string>()
       const store = watchStarts(createSingleCopyStore(), ({ plan }) => seeds.add(plan.seed))
       await check(store, { seeds: 6, ...options })
-      return [...seeds].filter((seed) => /^(rough run )?\d+$/.test(seed)).join()
+      return [...seeds].filter((seed) => /^(rough run .*|\d+)$/.test(seed)).join()
     }
-    expect(await listSeeds({})).toBe('1,2,3,rough run 1,4,5,rough run 2,6')
+    expect(await listSeeds({})).toBe(
+      '1,2,3,rough run 1 of overwrites,4,5,rough run 1 of catch-up,6',
+    )
     expect(await listSeeds({ swarm: { faults: ['contention'] } })).toBe('1,2,3,4,5,6')
   })
 })

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { changesMembers } from '../../../../src/inline/suites/key-value/episodes.ts'
 import { roughEpisodes } from '../../../../src/inline/suites/key-value/rough-episodes.ts'
 import { planRoughRuns } from '../../../../src/inline/suites/key-value/rough-turns.ts'
 
@@ -20,18 +21,31 @@ it('every rough episode has a default run', () => {
   expect(drawn).toEqual(new Set(Object.keys(roughEpisodes)))
 })
 
+it('every episode has its first run before any has its second', () => {
+  const seeds = listRuns(plain).map(({ seed }) => seed.split(' of ')[0])
+  expect(seeds).toEqual(seeds.toSorted())
+  expect(seeds.at(-1)).toBe('rough run 3')
+})
+
 describe.each([1, 1_001, 8])('from the number %i', (firstNumber) => {
   const options = { firstNumber, rounds: 2 }
 
-  it('an adapter without addServer has twenty runs in a round, numbered in order', () => {
-    expect(listRuns(plain, options).map(({ seed }) => seed)).toEqual(
-      Array.from({ length: 40 }, (_, index) => `rough run ${firstNumber + index}`),
-    )
+  it.each([
+    ['programs', plain],
+    ['async nodes', { start() {} }],
+  ])('a store of %s has twenty runs in a round, and each episode numbers its own', (_, adapter) => {
+    const counts = {}
+    const runs = listRuns(adapter, options)
+    expect(runs).toHaveLength(40)
+    for (const { seed, faults } of runs) {
+      counts[faults] = (counts[faults] ?? 0) + 1
+      expect(seed).toBe(`rough run ${firstNumber + counts[faults] - 1} of ${faults}`)
+    }
   })
 
   it('an adapter with addServer keeps these runs, and repeats no label', () => {
     const runs = listRuns(changing, options)
-    expect(runs.filter(({ seed }) => !seed.includes(' of '))).toEqual(listRuns(plain, options))
+    expect(runs.filter(({ faults }) => !changesMembers(faults))).toEqual(listRuns(plain, options))
     expect(new Set(runs.map(({ seed }) => seed)).size).toBe(runs.length)
   })
 

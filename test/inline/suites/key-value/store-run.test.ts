@@ -132,7 +132,10 @@ describe('the frame of a report', { tags: 'slow' }, () => {
   })
 
   it('names a rough run as such', async () => {
-    const { message } = await fail(forgetful, { seed: 'rough run 1', tolerates: { crashes: true } })
-    expect(message).toContain('\nRough run 1 fails.')
+    const { message } = await fail(forgetful, {
+      seed: 'rough run 1 of overwrites',
+      tolerates: { crashes: true },
+    })
+    expect(message).toContain('\nRough run 1 of overwrites fails.')
   })
 })

@@ -122,7 +122,7 @@ describe('a saved failure', { tags: 'slow' }, () => {
     const options = { title: 'store', corpus: createCorpus(), tolerates: { crashes: true } }
     const { hash } = await fail(store, {
       ...options,
-      seed: 'rough run 1',
+      seed: 'rough run 1 of overwrites',
       seeds: undefined,
       save: true,
     })

@@ -316,10 +316,11 @@ describe('the adapter is refused', () => {
     expect(() => check({ ...adapter, addServer: undefined })).toThrow(/to have addServer/)
   })
 
-  it('if the seed names an episode that needs a function that it lacks', async () => {
+  it('if the seed names an episode that needs a function that it lacks', () => {
     const options = { ...selectRun('replace-all'), seeds: undefined }
-    const error = await fail({ ...adapter, removeServer: undefined }, options)
-    expect(error.message).toContain('names no episode that applies')
+    expect(() => check({ ...adapter, removeServer: undefined }, options)).toThrow(
+      'names no episode that applies',
+    )
   })
 })
 
