@@ -5,6 +5,7 @@ import { invalidValue } from '../../options/messages.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 import { isReadOperation } from './operation-names.ts'
+import { readSuccess } from './outputs.ts'
 import { type RegisterInput, type RegisterOptions, register } from './register.ts'
 
 /** A register operation, or `cas`, which sets the register to `to` if it equals `from`. */
@@ -13,8 +14,8 @@ export type CasRegisterInput =
   | { readonly f: 'cas'; readonly key?: Key; readonly value: readonly [from: unknown, to: unknown] }
 
 /**
- * A read returns the value. A `cas` returns `false` if the comparison failed; any other output
- * means success.
+ * A read returns the value. A `cas` returns `false` if the comparison failed, and otherwise `true`,
+ * nothing or its own argument. Any other output of a `cas` is a `UsageError`.
  */
 export type CasRegisterOutput = unknown
 
@@ -43,7 +44,7 @@ export function casRegister(
     step(value, input, output) {
       if (input.f !== 'cas') return plain.step(value, input, output)
       const [from = null, to = null] = input.value
-      if (output === false) return equal(from, value) ? impossible : value
+      if (readSuccess(input, output) === false) return equal(from, value) ? impossible : value
       return equal(from, value) ? to : impossible
     },
     ...(failures === 'observed' && {
@@ -62,7 +63,7 @@ export function casRegister(
       if (input.f !== 'cas') return plain.access!(input, output)
       const [from = null, to = null] = input.value
       // A refused `cas` shows only that the register held a value `other` than the expected one.
-      return output === false ? { other: from } : { read: from, write: to }
+      return readSuccess(input, output) === false ? { other: from } : { read: from, write: to }
     },
     describeOperation(input, output) {
       if (input.f !== 'cas') return plain.describeOperation!(input, output)

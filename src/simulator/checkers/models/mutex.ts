@@ -2,6 +2,7 @@ import * as is from '../../options/checks.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 import { normalizeKey } from './keys.ts'
+import { readSuccess } from './outputs.ts'
 
 /**
  * Acquires or releases the lock `key`. If `owner` is given, only the holder can release it;
@@ -15,7 +16,8 @@ export interface MutexInput {
 
 /**
  * `false` from an `acquire` means that the lock was held. A `release` that cannot succeed may return
- * `false` too. Any other output means success.
+ * `false` too. Success is `true`, nothing, or the operation's own key or owner. Any other output is a
+ * `UsageError`.
  */
 export type MutexOutput = boolean | null
 
@@ -41,10 +43,11 @@ export function mutex(options: MutexOptions = {}): Model<MutexState, MutexInput,
   return markAsBuiltIn({
     name: 'mutex',
     initial: () => false,
-    step(holder, { f, owner }, output) {
-      if (isRelease(f))
-        return mayRelease(holder, owner) ? false : output === false ? holder : impossible
-      if (output === false) return holder === false ? impossible : holder
+    step(holder, input, output) {
+      const { f, owner } = input
+      const isRefused = readSuccess(input, output) === false
+      if (isRelease(f)) return mayRelease(holder, owner) ? false : isRefused ? holder : impossible
+      if (isRefused) return holder === false ? impossible : holder
       return holder === false ? (owner ?? true) : impossible
     },
     ...(options.failures === 'observed' && {

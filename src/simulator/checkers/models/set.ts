@@ -6,6 +6,7 @@ import { impossible, type Key, type Model } from '../linearizability/model.ts'
 import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 import { ValueInterner } from '../linearizability/value-interner.ts'
 import { isReadOperation, readName } from './operation-names.ts'
+import { createOutputError } from './outputs.ts'
 
 /** Adds, removes or tests an element, or reads the whole set `key`. Elements are any JSON. */
 export type SetInput =
@@ -14,8 +15,8 @@ export type SetInput =
 
 /**
  * `contains` returns whether the element is present. `add` and `remove` return whether they changed
- * the set, or null if that is unknown. `read` returns the elements in any order, in an array or a Set. From `read` and
- * `contains`, null means that nothing was found.
+ * the set, or null if that is unknown. `read` returns the elements in any order, each once,
+ * in an array or a Set. From `read` and `contains`, null means that nothing was found.
  */
 type SetOutput = boolean | readonly unknown[] | null
 
@@ -39,14 +40,14 @@ export function set(): SetModel<SetState> {
         const found = listElements(output)
         if (found === null) return impossible
         const members = elements.filter((element) => element.startsWith(encodeSetPrefix(input)))
-        const read = [...new Set(found.map((value) => encodeSetPrefix(input) + fingerprint(value)))]
+        const read = found.map((value) => encodeSetPrefix(input) + fingerprint(value))
         return read.length === members.length && read.every((element) => members.includes(element))
           ? elements
           : impossible
       }
       const element = encodeElement(input)
       const isPresent = elements.includes(element)
-      if (!isOutputValid(input.f, isPresent, output)) return impossible
+      if (!isOutputValid(input, isPresent, output)) return impossible
       if (input.f === 'add') return isPresent ? elements : [...elements, element].sort()
       return input.f === 'remove' && isPresent
         ? elements.filter((other) => other !== element)
@@ -78,10 +79,13 @@ function isWholeRead({ f, value }: { f: string; value?: unknown }): boolean {
   return value == null && (readName.test(f) || /^(s?members|values|elements|list|all)$/.test(f))
 }
 
-/** The elements that a read returned; `null` if the output is no collection. */
+/** The elements that a read returned; `null` if the output is no set. */
 function listElements(output: SetOutput | undefined): unknown[] | null {
   const found: unknown = output ?? []
-  return Array.isArray(found) || found instanceof Set ? [...found] : null
+  if (!Array.isArray(found) && !(found instanceof Set)) return null
+  const elements = [...found]
+  const distinct = new Set(elements.map((element) => fingerprint(element)))
+  return distinct.size === elements.length ? elements : null
 }
 
 /** As in a record, `1` and `'1'` are one key. */
@@ -95,14 +99,17 @@ function encodeElement(input: Exclude<SetInput, { f: 'read' }>): string {
 
 /**
  * Whether an operation on one element can return `output`, given whether the element is present.
+ * @throws UsageError for an output that is no boolean.
  */
 function isOutputValid(
-  f: 'add' | 'remove' | 'contains',
+  input: Exclude<SetInput, { f: 'read' }>,
   isPresent: boolean,
   output: SetOutput | undefined,
 ): boolean {
+  const { f } = input
   if (output === undefined) return true
   if (output === null) return f === 'add' || f === 'remove' || !isPresent
+  if (typeof output !== 'boolean') throw createOutputError(input, output, 'true, false or nothing')
   return output === (f === 'add' ? !isPresent : isPresent)
 }
 
@@ -146,7 +153,7 @@ function specialize(operations: readonly Operation<SetInput, SetOutput>[]): SetM
       }
       const bit = bits.get(input)!
       const isPresent = (elements & bit) !== 0n
-      if (!isOutputValid(input.f, isPresent, output)) return impossible
+      if (!isOutputValid(input, isPresent, output)) return impossible
       if (input.f === 'add') return isPresent ? elements : elements | bit
       return input.f === 'remove' && isPresent ? elements ^ bit : elements
     },

@@ -39,3 +39,47 @@ it('a deletion may restore an undefined initial state', () => {
   const model = createRegister(undefined, impossible)
   expect(listEmitted(() => expect(check(model, 'delete')).toBe('linearizable'))).toEqual([])
 })
+
+const refusal = expect.objectContaining({ code: 'invalid-value' })
+
+it.for([[false], [null], [Symbol('impossible')], [new Error('wrong')], [[false, 1]]])(
+  'a model may not return %s for a wrong read',
+  ([rejection]) => {
+    expect(check(createRegister(null, rejection), 'read', 1)).toBe('linearizable')
+    const rejecting = {
+      ...createRegister(null),
+      step: (state, input, output) =>
+        createRegister(null, rejection).step(state, input, output ?? state),
+    }
+    expect(() => check(rejecting, 'read', 99)).toThrow(refusal)
+    expect(check(createRegister(null, impossible), 'read', 99)).toBe('not-linearizable')
+  },
+)
+
+it('a model may not return true for a right read', () => {
+  const step = (state, { f, value }, output) => (f === 'read' ? output === state : value)
+  expect(() => check({ ...createRegister(0), step }, 'read', 1)).toThrow(refusal)
+})
+
+it('false is no rejection even if it is the output', () => {
+  const step = (state, { f, value }, output) =>
+    f === 'read' ? (output ?? state) === state && state : value
+  expect(() => check({ ...createRegister(0), step }, 'read', false)).toThrow(refusal)
+})
+
+it.for([
+  ['false, if it is the initial state', false, { f: 'reset' }, false],
+  ['false, if it is written', null, { f: 'reset', value: false }, false],
+  ['null, after a deletion', 0, { f: 'reset' }, null],
+  ['a list of two booleans', [], { f: 'reset' }, [true, false]],
+])('a state may be %s', ([, initial, input, next]) => {
+  const model = {
+    ...createRegister(initial),
+    step: (_state, { f, value }) => (f === 'reset' ? next : value),
+  }
+  const history = [{ f: 'write', value: 1 }, input].map((input, index) => ({
+    ...{ process: 'c', input, output: 'done', outcome: 'ok' },
+    ...{ invoked: 2 * index, returned: 2 * index + 1 },
+  }))
+  expect(checkLinearizability(history, model).verdict).toBe('linearizable')
+})

@@ -43,7 +43,9 @@ function subject<State, Input, Output>(
   inputs: fc.Arbitrary<NoInfer<Input>>,
   outputs: fc.Arbitrary<unknown>,
   create: () => (input: NoInfer<Input>) => unknown,
-  corrupt: Subject['corrupt'] = (claim) => claim,
+  // The models refuse anything else in place of a boolean.
+  corrupt: Subject['corrupt'] = (claim, result) =>
+    typeof result === 'boolean' && typeof claim !== 'boolean' ? !result : claim,
 ): Subject {
   return {
     corrupt,
