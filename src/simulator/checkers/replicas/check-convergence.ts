@@ -1,8 +1,14 @@
+import { appendTo } from '../../data/collections.ts'
 import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { type History, nameOperation } from '../history.ts'
 import type { HistoryVerdict } from '../history-property.ts'
-import { fingerprintState, fingerprintUpdates } from './replica-fingerprints.ts'
+import {
+  fingerprintState,
+  fingerprintUpdates,
+  isListOfLists,
+  type PositionTest,
+} from './replica-fingerprints.ts'
 
 const examplesMax = 3
 
@@ -11,23 +17,11 @@ const examplesMax = 3
  * return `{ updates, state }`; other operations are ignored. Each key is a separate object.
  */
 export function checkConvergence(history: History): HistoryVerdict {
-  const lists = history.map(getUpdates).filter((updates) => Array.isArray(updates))
-  const mayBeVectors = lists.every(
-    (list) => list.length === lists[0]!.length && list.every(Number.isInteger),
-  )
-  // Ids do not repeat, but counts do.
-  if (mayBeVectors && lists.some((list) => new Set(list).size < list.length))
-    return compareReads(history, true)
-  const verdict = compareReads(history, false)
-  // Ids seldom start at 0. In lists of different lengths, a repeated 0 is an update that arrived
-  // twice, or part of a vector that grows.
-  const isAmbiguous = lists.some((list) =>
-    mayBeVectors ? list.includes(0) : list.indexOf(0) !== list.lastIndexOf(0),
-  )
-  if (!isAmbiguous) return verdict
-  const [violation, other] = [verdict, compareReads(history, true)].filter(
-    ({ verdict }) => verdict === 'invalid',
-  )
+  const readings = listReadings(history)
+  const verdict = compareReads(history, (_list, path) => readings.get(path) === 'positions')
+  if (![...readings.values()].includes('either')) return verdict
+  const positional = compareReads(history, (_list, path) => readings.get(path) !== 'ids')
+  const [violation, other] = [verdict, positional].filter(({ verdict }) => verdict === 'invalid')
   if (!violation || other) return verdict
   return {
     ...violation,
@@ -36,19 +30,52 @@ export function checkConvergence(history: History): HistoryVerdict {
   }
 }
 
+/** How the lists at one path in the updates are read. */
+type Reading = 'ids' | 'positions' | 'either'
+
+function listReadings(history: History): Map<string, Reading> {
+  const listsByPath = new Map<string, (readonly unknown[])[]>()
+  const collect: PositionTest = (list, path) => {
+    appendTo(listsByPath, path, list)
+    return isListOfLists(list)
+  }
+  for (const [index, operation] of history.entries())
+    if (isCompletedRead(operation))
+      fingerprintUpdates(getUpdates(operation), collect, () => nameOperation(history, index))
+  return new Map([...listsByPath].map(([path, lists]) => [path, selectReading(lists)]))
+}
+
+function selectReading(lists: readonly (readonly unknown[])[]): Reading {
+  const isFixed = lists.every(({ length }) => length === lists[0]!.length)
+  if (isFixed && lists[0]!.length > 1 && lists.every(isListOfLists)) return 'either'
+  const mayBeVectors = isFixed && lists.every((list) => list.every(Number.isInteger))
+  // Ids do not repeat, but counts do.
+  if (mayBeVectors && lists.some((list) => new Set(list).size < list.length)) return 'positions'
+  // Ids seldom start at 0. In lists of different lengths, a repeated 0 is an update that arrived
+  // twice, or part of a vector that grows.
+  const isAmbiguous = lists.some((list) =>
+    mayBeVectors ? list.includes(0) : list.indexOf(0) !== list.lastIndexOf(0),
+  )
+  return isAmbiguous ? 'either' : 'ids'
+}
+
+function isCompletedRead({ input, outcome }: History[number]): boolean {
+  return Object(input).f === 'read' && outcome === 'ok'
+}
+
 function getUpdates({ output }: History[number]): unknown {
   return (output as { readonly updates?: unknown } | null | undefined)?.updates
 }
 
-/** @param isVector whether an array of updates is a version vector */
-function compareReads(history: History, isVector: boolean): HistoryVerdict {
+function compareReads(history: History, isPositional: PositionTest): HistoryVerdict {
   const firstReads = new Map<string, { readonly index: number; readonly state: string }>()
   const differences: string[] = []
   let compared = 0
   let different = 0
-  for (const [index, { input, outcome, output }] of history.entries()) {
-    const { f, key } = Object(input)
-    if (f !== 'read' || outcome !== 'ok') continue
+  for (const [index, operation] of history.entries()) {
+    if (!isCompletedRead(operation)) continue
+    const { input, output } = operation
+    const { key } = Object(input)
     const describeOperation = () => nameOperation(history, index)
     const read = output as
       | { readonly updates?: unknown; readonly state?: unknown }
@@ -58,7 +85,7 @@ function compareReads(history: History, isVector: boolean): HistoryVerdict {
       throw new UsageError(
         `Expected ${describeOperation()} to return the updates that the replica had applied, and its state, { updates: ['a1', 'b1'], state: 2 }, got ${formatValue(output)}.`,
       )
-    const updates = fingerprintUpdates(read.updates, isVector, describeOperation)
+    const updates = fingerprintUpdates(read.updates, isPositional, describeOperation)
     const state = fingerprintState(read.state, describeOperation)
     const id = `${key} ${updates}`
     const first = firstReads.get(id)

@@ -3,14 +3,21 @@ import type { NodeKind } from '../../node/context.ts'
 import * as is from '../../options/checks.ts'
 import { validateProperty, watchView } from '../arguments.ts'
 import { createMemoryProperty, type Property } from '../property.ts'
-import { fingerprintState, fingerprintUpdates, isNewArrayVector } from './replica-fingerprints.ts'
+import {
+  fingerprintState,
+  fingerprintUpdates,
+  hasFixedLength,
+  isListOfLists,
+  isNewArrayVector,
+} from './replica-fingerprints.ts'
 
 /** Selects the data that `convergent` compares. */
 export interface Replicated<State> {
   /**
    * The updates that the replica has applied: a list of update ids in any order or, more compactly,
    * a version vector (counts by origin, in a record, a `Map` or an array of fixed length). An entry
-   * of 0 equals an absent one.
+   * of 0 equals an absent one. Both may be nested, as in `{ adds, removes }`; a nested array counts as
+   * a version vector until its length changes.
    */
   readonly updates: (state: State) => unknown
   /** The state that must then be equal: plain data, with lists in a canonical order. */
@@ -48,7 +55,7 @@ export function convergent<State>(
         const applied = updates(replica as State)
         const updateSet = fingerprintUpdates(
           applied,
-          isArrayVector(memory, applied, describeSource),
+          (list, path) => isPositional(memory, list, path, describeSource),
           describeSource,
         )
         const text = fingerprintState(watchedView(replica as State), describeSource)
@@ -66,19 +73,30 @@ export function convergent<State>(
   return { ...property, watchedView }
 }
 
+function isPositional(
+  memory: Record<string, unknown>,
+  list: readonly unknown[],
+  path: string,
+  describeSource: () => string,
+): boolean {
+  if (path !== '') return hasFixedLength(memory, list, path)
+  if (isArrayVector(memory, list, describeSource)) return true
+  return isListOfLists(list) && hasFixedLength(memory, list, path)
+}
+
 /** The memory's key for the length of an array that is a version vector. No fingerprint equals it. */
 const vectorLengthKey = 'vector length'
 
 /** Decides at the first observation whether an array is a version vector or a list of ids. */
 function isArrayVector(
   memory: Record<string, unknown>,
-  updates: unknown,
+  updates: readonly unknown[],
   describeSource: () => string,
 ): boolean {
   if (isNewArrayVector(updates) && Object.keys(memory).length === 0)
     memory[vectorLengthKey] = updates.length
   const length = memory[vectorLengthKey]
-  if (length === undefined || !Array.isArray(updates)) return false
+  if (length === undefined) return false
   if (updates.length === length) return true
   throw new UsageError(
     `Expected ${describeSource()} to keep its length of ${length}, as it began like a version vector, got ${updates.length}; return a version vector as a record, { ...vector }, and ids as a Set.`,

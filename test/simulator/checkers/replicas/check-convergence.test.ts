@@ -74,3 +74,12 @@ it('reads of different keys are not compared', () => {
     ).verdict
   expect([checkKeys('x', 'y'), checkKeys('x', 'x')]).toEqual(['unknown', 'invalid'])
 })
+
+it('nested lists are read like those at the top', () => {
+  const compare = (...all) =>
+    checkReads(...all.map((updates, state) => ({ updates, state }))).verdict
+  expect(compare({ adds: ['a', 'b'], removes: [] }, { adds: ['b', 'a'] })).toBe('invalid')
+  expect(compare({ adds: ['a'], removes: [] }, { adds: [], removes: ['a'] })).toBe('unknown')
+  expect(compare({ up: [1, 1, 2] }, { up: [2, 1, 1] })).toBe('unknown')
+  expect(compare([['a'], []], [[], ['a']])).toBe('unknown')
+})

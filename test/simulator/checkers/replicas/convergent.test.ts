@@ -143,3 +143,44 @@ it.each([
     expect([simulate(subject, { seed: 1 }).verdict, verify(subject).verdict]).toEqual(verdicts)
   },
 )
+
+/** Each replica applies its own write and then the others'; the last to arrive wins. */
+const createWriters = (updates, view) => {
+  const writer = defineNode('writer', {
+    initial: () => ({ value: null, ids: [] }),
+    boot(state, ctx) {
+      const id = Number(ctx.self.slice(1))
+      state.value = id
+      state.ids.push(id)
+      ctx.broadcast({ type: 'set', id })
+    },
+    on: {
+      set(state, { id }) {
+        state.value = id
+        state.ids.push(id)
+      },
+    },
+  })
+  return scenario({
+    title: 'Writers',
+    nodes: cluster(3, writer()),
+    until: seconds(1),
+    verify: {},
+    holds: [convergent('agree', writer, { updates: ({ ids }) => updates(ids), state: view })],
+  })
+}
+
+it.for([
+  ['numbers in a record', (ids) => ({ adds: ids, removes: [] })],
+  ['strings, two levels deep', (ids) => ({ x: { adds: ids.map(String) } })],
+  ['tuples in a Map', (ids) => new Map([['x', ids.map((id) => [id, 1])]])],
+  ['a pair of lists', (ids) => [ids, []]],
+  ['version vectors', (ids) => ({ up: [1, 2, 3].map((id) => +ids.includes(id)), down: [0, 0, 0] })],
+])('updates may be nested: %s', ([, updates]) => {
+  const last = createWriters(updates, ({ value }) => value)
+  expect(simulate(last, { seed: 1 }).verdict).toBe('violated')
+  expect(verify(last).verdict).toBe('violated')
+  const all = createWriters(updates, ({ ids }) => ids.toSorted())
+  expect(simulate(all, { seed: 1 }).verdict).toBe('passed')
+  expect(verify(all).verdict).toBe('verified')
+})
