@@ -114,7 +114,7 @@ function createTransactionWorkload(kind: 'list-append' | 'rw-register', write: s
     last: { f: 'txn', value: keys.map((key) => ['r', key, null]) },
     perform: ({ value }, { request }) =>
       request({ type: 'txn', txn: value }, ['txn', 'a list of [f, key, value]', isListOfTuples(3)]),
-    createProperty: (level) => serializable(kind, { level }),
+    createProperty: (level) => serializable(kind, { level, initial: null }),
     mayRefuse: true,
   }
 }

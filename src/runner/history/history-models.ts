@@ -9,10 +9,7 @@ import {
   type ConsistencyModel,
   parseConsistencyModel,
 } from '../../simulator/checkers/isolation/consistency-model.ts'
-import {
-  assumedValuesPrefix,
-  type IsolationResult,
-} from '../../simulator/checkers/isolation/findings.ts'
+import type { IsolationResult } from '../../simulator/checkers/isolation/findings.ts'
 import { checkListAppend } from '../../simulator/checkers/isolation/lists/list-append.ts'
 import {
   checkReadWriteRegister,
@@ -314,7 +311,6 @@ function summarizeIsolationResult(result: IsolationResult): KeyVerdict {
     explanation,
     details,
     isVacuous: reason === noDependenciesReason,
-    hasAssumption: reason.includes(assumedValuesPrefix),
   }
 }
 

@@ -6,8 +6,6 @@ import type { CheckerHooks, ParsedHistory } from './history-checker.ts'
 export interface KeyVerdict extends HistoryVerdict {
   /** Whether it is unknown only because the operations could not have shown a violation. */
   readonly isVacuous?: boolean
-  /** Whether its explanation names an assumed initial value. */
-  readonly hasAssumption?: boolean
 }
 
 /**
@@ -27,7 +25,6 @@ export function checkEachKey(
   }
 
   let undecided: HistoryVerdict | undefined
-  let assumption = ''
   const vacuous: HistoryVerdict[] = []
   for (const [key, operations] of byKey) {
     const result = check(operations, {
@@ -35,7 +32,6 @@ export function checkEachKey(
       onEarlyVerdict: (early) => hooks.onEarlyVerdict(addKey(key, early)),
     })
     if (result.verdict === 'invalid') return addKey(key, result)
-    if (result.hasAssumption) assumption ||= `\n${addKey(key, result).explanation}`
     if (result.isVacuous) vacuous.push(addKey(key, result))
     else if (result.verdict === 'unknown') undecided ??= addKey(key, result)
   }
@@ -43,7 +39,7 @@ export function checkEachKey(
   if (vacuous.length === byKey.size) return vacuous[0]!
   const caveat =
     vacuous.length === 0 ? '' : ` ${vacuous.length} of them could not have shown a violation.`
-  const explanation = `The history of each of the ${byKey.size} independent keys is valid.${caveat}${assumption}`
+  const explanation = `The history of each of the ${byKey.size} independent keys is valid.${caveat}`
   return { verdict: 'valid', explanation, details: {} }
 }
 

@@ -1,5 +1,6 @@
+import { UsageError } from '../kernel/errors.ts'
 import * as is from '../options/checks.ts'
-import { warnOfAlteredWrites, warnOfAssumption } from './assumption-warnings.ts'
+import { warnOfAlteredWrites } from './assumption-warnings.ts'
 import type { History } from './history.ts'
 import { createHistoryProperty } from './history-property.ts'
 import {
@@ -8,7 +9,6 @@ import {
   isolationChecks,
 } from './isolation/check.ts'
 import { type ConsistencyModel, parseConsistencyModel } from './isolation/consistency-model.ts'
-import { assumedValuesPrefix } from './isolation/findings.ts'
 import { PROCESS } from './isolation/graph/dependency-graph.ts'
 import { checkListAppend } from './isolation/lists/list-append.ts'
 import {
@@ -50,9 +50,6 @@ export function serializable(
   const { order } = findSufficientRequirement(parseConsistencyModel(level))
   const check = (history: History) => {
     const result = checkers[kind](history, { ...options, level })
-    const start = result.reason.indexOf(assumedValuesPrefix)
-    if (start >= 0)
-      warnOfAssumption(property, 'initial-values', `holds in a run.${result.reason.slice(start)}`)
     warnOfAlteredWrites(property, history)
     return result
   }
@@ -60,7 +57,9 @@ export function serializable(
   const property: Property = createHistoryProperty(
     level,
     (history) => {
-      const { verdict, judged, complete, reason, anomalies } = check(history)
+      const { verdict, judged, complete, reason, anomalies, needsInitial } = check(history)
+      if (needsInitial)
+        throw new UsageError(`Expected '${level}' to know the initial values. ${reason}`)
       const worst = anomalies.find(({ forbidden }) => forbidden)
       return {
         verdict,

@@ -226,16 +226,14 @@ describe('a value that nobody wrote', () => {
     ['list-append', lists, '[5]', '[5]', '[4]'],
     ['set-full', elements, '[5]', '[5]', '[]'],
   ])(
-    'is named as an assumption in %s, unless --initial decides',
+    'makes the verdict of %s unknown, until --initial decides',
     (model, lines, value, right, wrong) => {
       const level = model === 'set-full' ? {} : { consistency: 'serializable' }
       const check = (initial) => checkHistory(model, lines, { ...level, initial })
-      expect(check(undefined).explanation).toMatch(/assumes.*--initial/)
+      expect(check(undefined).verdict).toBe('unknown')
+      expect(check(undefined).explanation).toContain('--initial')
       expect(check(undefined).explanation).toContain(value)
-      expect(check(right)).toMatchObject({
-        verdict: 'valid',
-        explanation: expect.not.stringContaining('assumes'),
-      })
+      expect(check(right).verdict).toBe('valid')
       expect(check(wrong).verdict).toBe('invalid')
     },
   )

@@ -89,3 +89,22 @@ it.each(['[2 [[:w :x 1]]]', '[1 [[:w :x 2]]]'])('%s does not complete another re
 {:process 0, :type :ok, :f :txn, :value ${value}}`
   expect(() => readHistory(text)).toThrow('expected the transaction of line 1')
 })
+
+it.each([
+  ['rw-register', '[[:r :x 999]]', '[[:w :x 1]]', '[[:r :x 1]]', '999'],
+  ['list-append', '[[:r :x [9]]]', '[[:append :x 1]]', '[[:r :x [9 1]]]', '[9]'],
+])('%s assumes no initial value', (model, first, write, last, initial) => {
+  const decide = (initial: string | undefined, ...transactions: string[]) =>
+    createHistoryChecker({ model, failures: 'ignored', initial })(parse(...transactions), hooks)
+      .verdict
+  expect(decide(undefined, first, write, last)).toBe('unknown')
+  expect(decide('nil', first, write, last)).toBe('invalid')
+  expect(decide(initial, first, write, last)).toBe('valid')
+})
+
+it('a key whose only read shows an unwritten value is not vacuous', () => {
+  expect(check('rw-register', parse(...valid, '[2 [[:r :x 999]]]'))).toMatchObject({
+    verdict: 'unknown',
+    details: { key: 2 },
+  })
+})

@@ -236,10 +236,10 @@ function reorderEvents(history: readonly Operation[], swaps: readonly number[]):
   return operations.sort((a, b) => a.invoked - b.invoked)
 }
 
-it('warns of an initial value that it assumes', () => {
+it('refuses to assume an initial value', () => {
   const history = [transaction(0, 1, ['w', 'x', 1]), transaction(2, 3, ['r', 'x', 99])]
   const check = (options) =>
     listEmitted(() => runMonitor(serializable('rw-register', options), history))
-  expect(check({})).toEqual(['checker-assumption:serializable/initial-values'])
+  expect(() => check({})).toThrow('values that no transaction wrote (x = 99)')
   expect(check({ initial: 99 })).toEqual([])
 })

@@ -81,7 +81,8 @@ export interface IsolationOptions {
   /**
    * The value of every key before the first write, or a record of values by key, in which other
    * keys are `null` (an empty list).
-   * @defaultValue what the reads show and no transaction wrote; `reason` then names it
+   * @defaultValue `null`; but if a value that no transaction wrote could be the initial one, the
+   *   verdict is unknown, and `serializable` throws a `UsageError`
    */
   readonly initial?: unknown
   /**

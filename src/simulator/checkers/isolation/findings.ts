@@ -55,6 +55,8 @@ export interface IsolationResult {
    * written. See `reason`.
    */
   readonly judged: boolean
+  /** @internal Set if the verdict is unknown until the option `initial` is given. */
+  readonly needsInitial?: true
 }
 
 /** An anomaly whose transactions are identified by their indices in the history. */
@@ -110,12 +112,14 @@ export class Findings {
     const names = sortBy(this.counts.keys(), (name) => -severity.get(name)!)
     const weakest = findWeakest(ruledOut)
     const forbidden = names.filter((name) => forbids(level, name))
-    const verdict = forbidden.length > 0 ? 'invalid' : unknown === null ? 'valid' : 'unknown'
+    const needsInitial =
+      forbidden.length === 0 && this.assumedValues.length > 0 && (unknown === null || complete)
+    const doubt = needsInitial ? describeAssumedValues(this.assumedValues) : unknown
+    const verdict = forbidden.length > 0 ? 'invalid' : doubt === null ? 'valid' : 'unknown'
     const reason =
       verdict === 'invalid'
         ? `${level} forbids ${forbidden.map((name) => `${name} (${this.counts.get(name)})`).join(', ')}.`
-        : (unknown ??
-          `No anomaly that ${level} forbids was found.${describeAssumedValues(this.assumedValues)}`)
+        : (doubt ?? `No anomaly that ${level} forbids was found.`)
     return {
       verdict,
       level,
@@ -135,18 +139,15 @@ export class Findings {
       strongestLeft: findStrongest(checkedModels.filter((model) => !ruledOut.includes(model))),
       complete,
       judged,
+      ...(needsInitial && { needsInitial }),
     }
   }
 }
 
-/** The start of the sentence in a `reason` that names the inferred initial values. */
-export const assumedValuesPrefix = ' This assumes initial values that no transaction wrote'
-
 const assumedValuesShownMax = 3
 
 function describeAssumedValues(values: readonly string[]): string {
-  if (values.length === 0) return ''
   const shown = values.slice(0, assumedValuesShownMax).join(', ')
   const rest = values.length > assumedValuesShownMax ? ', …' : ''
-  return `${assumedValuesPrefix} (${shown}${rest}); state them with the option initial (--initial).`
+  return `Reads show values that no transaction wrote (${shown}${rest}), which is an anomaly unless they are the initial values. State those with the option initial (--initial), which is null (nil) for an empty store.`
 }

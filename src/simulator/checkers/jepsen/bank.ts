@@ -8,7 +8,7 @@ import type { HistoryVerdict } from '../history-property.ts'
 export interface BankOptions {
   /**
    * The initial total, or the initial balance of each account.
-   * @defaultValue the balances in the first read
+   * Without it, reads are compared with the first, and the verdict is invalid or unknown.
    */
   readonly initial?: unknown
   /**
@@ -70,17 +70,14 @@ export function checkBank(
     return why === undefined ? [] : [{ operation: index, process, balances: readBalances[i]!, why }]
   })
   const details = { total, reads: reads.length, errors }
-  if (errors.length === 0 && initial === undefined && reads.length === 1)
-    return createUnknownVerdict(
-      'A single read has no total to compare with; give an initial value.',
-    )
-  if (errors.length === 0) {
-    const assumed =
-      initial === undefined
-        ? ' This assumes that it is the initial total; --initial states it.'
-        : ''
-    return { verdict: 'valid', explanation: `Every read shows ${total} in all.${assumed}`, details }
-  }
+  if (errors.length === 0 && initial === undefined)
+    return {
+      verdict: 'unknown',
+      explanation: `Every read shows ${total} in all, which is right only if that is the initial total; state it with --initial.`,
+      details,
+    }
+  if (errors.length === 0)
+    return { verdict: 'valid', explanation: `Every read shows ${total} in all.`, details }
   const examples = errors
     .slice(0, 3)
     .map(

@@ -29,8 +29,8 @@ const INITIALLY = -1
 /**
  * Jepsen's `set-full` checker. An element is lost if it was known to be present and is missing from
  * the final reads. It is stale if it was missing only temporarily, which is an error only for a
- * linearizable set. Unless `initial` lists the initial contents, elements that are read without an
- * add that could explain them are assumed to be those.
+ * linearizable set. Unless `initial` lists the initial contents, an element that is read without an
+ * add that could explain it makes the verdict unknown.
  */
 export function checkSetFull(
   history: History<ParsedInput, unknown>,
@@ -130,6 +130,12 @@ export function checkSetFull(
   if (neverAdded.size > 0 && initial !== undefined)
     errors.push(`Read, but not added by then: ${neverAddedText}.`)
   if (errors.length > 0) return { verdict: 'invalid', explanation: errors.join('\n'), details }
+  if (neverAdded.size > 0)
+    return {
+      verdict: 'unknown',
+      explanation: `Reads show elements that no one had added (${neverAddedText}), which is an error unless they are the initial elements. State those with --initial, which is nil for an empty set.`,
+      details,
+    }
   if (stable.length === 0)
     return {
       verdict: 'unknown',
@@ -138,9 +144,5 @@ export function checkSetFull(
       details,
     }
   const explanation = `No element was lost; ${stable.length} of ${elements.size} were read to the end${stale.length > 0 ? `, ${stale.length} of them with delay` : ''}.`
-  const assumed =
-    neverAdded.size > 0
-      ? ` This assumes initial elements that no one added (${neverAddedText}); --initial states them.`
-      : ''
-  return { verdict: 'valid', explanation: explanation + assumed, details }
+  return { verdict: 'valid', explanation, details }
 }

@@ -18,9 +18,13 @@ function checkReads(reads: readonly string[], options?: BankOptions) {
 
 describe('a bank', () => {
   it.each<[string, readonly string[], BankOptions?]>([
-    ['all reads show one total', ['{0 50, 1 50}', '{0 47, 1 53}']],
+    ['all reads show one total', ['{0 50, 1 50}', '{0 47, 1 53}'], { initial: 100 }],
     ['that total was there at first', ['{0 47, 1 53}'], { initial: 100 }],
-    ['accounts may be overdrawn', ['{0 50, 1 50}', '{0 -3, 1 103}'], { negativeBalances: true }],
+    [
+      'accounts may be overdrawn',
+      ['{0 50, 1 50}', '{0 -3, 1 103}'],
+      { initial: 100, negativeBalances: true },
+    ],
   ])('is valid if %s', (_what, reads, options) => {
     expect(checkReads(reads, options).verdict).toBe('valid')
   })
@@ -38,7 +42,10 @@ describe('a bank', () => {
     expect(explanation).toContain(message)
   })
 
-  it.each([[[]], [['{0 50, 1 50}']]])('is unknown given only the reads %j', (reads) => {
-    expect(checkReads(reads).verdict).toBe('unknown')
-  })
+  it.each([[[]], [['{0 50, 1 50}']], [['{0 50, 1 50}', '{0 47, 1 53}']]])(
+    'is unknown given only the reads %j',
+    (reads) => {
+      expect(checkReads(reads).verdict).toBe('unknown')
+    },
+  )
 })

@@ -80,5 +80,5 @@ it.each([
 ])('an add that %s does not explain a read', (_what, events) => {
   expect(checkEvents(events, false, []).verdict).toBe('invalid')
   expect(checkEvents(events, false, [7]).verdict).toBe('valid')
-  expect(checkEvents(events).explanation).toContain('assumes')
+  expect(checkEvents(events).verdict).toBe('unknown')
 })

@@ -152,9 +152,9 @@ describe('the histories that Elle publishes have the verdicts Elle gives them', 
 
   it('write skew from an initial state of 1 violates repeatable read, not read committed', () => {
     const history = during([0, 1, 'rx=1 ry=1'], [2, 5, 'rx=1 wy2'], [3, 4, 'ry=1 wx2'])
-    expect(check(history, { level: 'read-committed', linearizableKeys: true }).verdict).toBe(
-      'valid',
-    )
+    expect(
+      check(history, { level: 'read-committed', linearizableKeys: true, initial: 1 }).verdict,
+    ).toBe('valid')
     const result = check(history, { level: 'repeatable-read', linearizableKeys: true })
     expect(names(result)).toEqual(['G2-item'])
     expect(weakest(result)).toEqual(['repeatable-read'])
