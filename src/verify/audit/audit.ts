@@ -102,7 +102,7 @@ export class Audit {
       return {
         reduction: 'layout',
         reason:
-          'a state or message has a seal, an accessor, a field such as log.owner, or overlapping typed arrays',
+          'a state or message has a seal, an accessor, a field such as log.owner, or a typed array that shares its buffer',
       }
     // The audit's handler executions must not count towards the search's.
     const { runs } = runner

@@ -1,9 +1,11 @@
 /**
  * The hidden parts of a value are those that its fingerprint omits, and that `clone` or a move to
- * another thread loses: seals, named fields of a collection, accessors, non-enumerable and
- * symbol-keyed fields, and the overlap of typed arrays. A search that sees one is repeated without
- * merging layouts, and then keeps them in its keys and copies.
+ * another thread loses: seals, named fields of a collection, accessors, read-only, non-enumerable
+ * and symbol-keyed fields, the overlap of typed arrays, and the rest of a buffer of which a typed
+ * array shows a part. A search that sees one is repeated without merging layouts, and then keeps
+ * them in its keys and copies.
  */
+import { hashBytes } from '../../../simulator/data/binary-hash.ts'
 import { listKeysBeyondBuffer } from '../../../simulator/data/clone.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
 import { classify } from '../../../simulator/data/kind.ts'
@@ -13,9 +15,10 @@ import { describeNonData } from '../../../simulator/data/validate.ts'
  * The part of the test that is fast enough for every step. Frozen objects do not count: they are
  * common, and changes to them are refused.
  */
-export function isSealedOrExtended(object: { length?: number }): boolean {
+export function hasEvidentHiddenParts(object: { length?: number }): boolean {
   return (
     !(Object.isExtensible(object) || Object.isFrozen(object)) ||
+    isPartialView(object) ||
     (Array.isArray(object)
       ? Reflect.ownKeys(object).at(-1) !== 'length'
       : classify(object) !== 'record' && Object.values(object).length > (object.length ?? 0))
@@ -33,15 +36,40 @@ export function describeHiddenParts(object: object, index: number, all: object[]
           (object.byteOffset - (other.byteOffset ?? 0)) >>> 0 < other.byteLength,
       )
     : -1
-  if (overlapped < 0 && !isSealedOrExtended(object) && !describeNonData(object, classify(object)))
-    return ''
+  const isPlain =
+    overlapped < 0 &&
+    !hasEvidentHiddenParts(object) &&
+    !hasReadOnlyField(object) &&
+    !describeNonData(object, classify(object))
+  if (isPlain) return ''
   return formatValue([
     index,
     overlapped,
     // Relative, because a position in the pool differs each time that a handler runs.
     overlapped >= 0 &&
       (object as Uint8Array).byteOffset - ((all[overlapped] as Uint8Array).byteOffset ?? 0),
+    isPartialView(object) && describeSurroundings(object),
     Object.isExtensible(object),
     listKeysBeyondBuffer(object).map((key) => [key, Object.getOwnPropertyDescriptor(object, key)]),
   ])
+}
+
+function hasReadOnlyField(object: object): boolean {
+  return (
+    !Object.isFrozen(object) &&
+    classify(object) === 'record' &&
+    Object.keys(object).some((key) => !Object.getOwnPropertyDescriptor(object, key)!.writable)
+  )
+}
+
+function isPartialView(object: object): object is ArrayBufferView {
+  return ArrayBuffer.isView(object) && object.byteLength < object.buffer.byteLength
+}
+
+/** The least size of the pool from which Node.js allocates small `Buffer`s. */
+const poolBytesMin = 8192
+
+/** In a pool, the position and the other bytes differ each time that a handler runs. */
+function describeSurroundings({ buffer, byteOffset }: ArrayBufferView): unknown {
+  return buffer.byteLength >= poolBytesMin || [byteOffset, hashBytes(new Uint8Array(buffer))]
 }

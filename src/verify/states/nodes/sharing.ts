@@ -8,7 +8,7 @@
  */
 import { clone, cloneExactly } from '../../../simulator/data/clone.ts'
 import { isObject, listChildren } from '../../../simulator/data/kind.ts'
-import { describeHiddenParts, isSealedOrExtended } from './hidden-parts.ts'
+import { describeHiddenParts, hasEvidentHiddenParts } from './hidden-parts.ts'
 
 /** The sharing information of a state or a message. */
 export interface Sharing {
@@ -77,7 +77,7 @@ export class SharingAnalysis {
       if (before === owner || before === multipleOwners) return
       const after = before !== undefined || this.isExternal(value) ? multipleOwners : owner
       owners.set(value, after)
-      this.hasHiddenParts ||= isSealedOrExtended(value)
+      this.hasHiddenParts ||= hasEvidentHiddenParts(value)
       isAnyShared ||= after === multipleOwners
       for (const part of listChildren(value)) visit(part, after)
     }

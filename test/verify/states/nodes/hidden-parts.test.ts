@@ -49,6 +49,11 @@ const parts = {
     Object.preventExtensions,
     (x) => throws(() => x.push(2)),
   ],
+  'a read-only field': [
+    () => ({ a: 1 }),
+    (x) => Object.defineProperty(x, 'a', { writable: false }),
+    (x) => throws(() => (x.a = 2)),
+  ],
   'log.owner': extend(() => [1], 'owner'),
   'log[-1]': extend(() => [1], -1),
   'a symbol key of an array': extend(() => [1], tag),
@@ -185,10 +190,10 @@ test('a symmetric model with a hidden part is verified, not refused', () => {
   })
 })
 
-test('frozen objects and Buffers from one pool need no second search', () => {
+test('frozen objects and whole buffers need no second search', () => {
   const create = () => [
-    Buffer.from('a'),
-    Buffer.from('b'),
+    Buffer.alloc(1),
+    new Uint8Array(1),
     Object.freeze([Object.freeze({ a: 1 })]),
   ]
   const verification = verify(createScenario(createNode([create, () => {}, () => false])))
@@ -223,4 +228,38 @@ test("a view's position in Node's pool of buffers does not distinguish states", 
     }),
   )
   expect(result).toMatchObject({ verdict: 'verified', states: 4 })
+})
+
+test.for([
+  ['a subarray', () => new Uint8Array([99, 7]).subarray(1)],
+  ['a DataView', () => new DataView(new Uint8Array([99, 7]).buffer, 1)],
+  ['a pooled Buffer', () => Buffer.from([99, 7]).subarray(1)],
+])('a receiver that forgets the byteOffset of %s reads other bytes', ([, createBody]) => {
+  const createFrames = (getOffset) => {
+    const node = defineNode('node', {
+      initial: () => ({ term: 7 }),
+      boot: (_state, ctx) => ctx.broadcast({ type: 'frame', body: createBody() }),
+      on: {
+        frame(state, { body }) {
+          state.term = new DataView(body.buffer).getUint8(getOffset(body))
+        },
+      },
+    })
+    const holds = [
+      always(
+        'the term is 7',
+        node,
+        each(({ term }) => term === 7),
+      ),
+    ]
+    return scenario({
+      title: 'Frames',
+      nodes: cluster(2, node()),
+      until: seconds(1),
+      verify: {},
+      holds,
+    })
+  }
+  expect(verify(createFrames(() => 0)).verdict).toBe('violated')
+  expect(verify(createFrames(({ byteOffset }) => byteOffset)).verdict).toBe('verified')
 })
