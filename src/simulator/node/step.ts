@@ -106,7 +106,7 @@ export function checkResult(definition: NodeDefinition, state: object, result: u
   }
   if (isNewState(state as State, result as State))
     throw new UsageError(
-      `Expected the handlers of the node '${kind}' to mutate their state, but one returned a new state, which is ignored: ${formatValue(result)}; assign to its fields instead, as in state.count += 1.`,
+      `Expected the handlers of the node '${kind}' to mutate their state, but one returned a new state, which is ignored: ${formatValue(result)}; assign to its fields instead, as in state.count += 1. If it is an item that the handler has removed, do not return it.`,
     )
 }
 
@@ -131,11 +131,7 @@ function isNewState(state: State, result: State): boolean {
   const fields = Object.keys(state)
   const returned = Object.keys(result)
   const isWhole = fields.length > 0 && fields.every((field) => field in result)
-  // An object with only some of the fields may have just been removed from the state, unless the
-  // state has no field that could have held it.
-  const isPartial =
-    returned.every((field) => field in state) &&
-    fields.every((field) => state[field] !== undefined && typeof state[field] !== 'object')
+  const isPartial = returned.every((field) => field in state)
   if (!isWhole && !isPartial) return false
   if (returned.every((field) => Object.is(result[field], state[field]))) return false
   return findUnsupported(state, (part) => (part === result ? 'the result' : null)) === null
