@@ -82,7 +82,10 @@ export interface CampaignPolicy
   /** Called before each seed, and each batch of a search. */
   readonly onProgress?: (campaign: Campaign) => void
   readonly execute?: RunExecutor
-  /** Checks only a sample of runs for shared memory, even if nodes hold one mutable object. */
+  /**
+   * Checks only a sample of runs for shared memory, even if nodes hold one mutable object, and
+   * compares no run with its repetitions.
+   */
   readonly checksOnlySample?: boolean
   /** Counts the seeds in which a variant departs from its base. */
   readonly countsDepartures?: boolean
@@ -321,6 +324,7 @@ export class Campaign implements CampaignResult {
         checks,
         createRepetition(scenario, run.plan),
       )
+    if (batch.failed === 0 && !this.checksOnlySample) this.checkedRuns.compareIfFirst(run)
     const isCompared = this.seedsToCompare-- > 0 && batch.failed === 0
     const departures = isCompared && { departures: countDepartures(scenario, run, this.vitals) }
     this.add(departures ? { ...batch, ...departures } : batch, run, 'seed')

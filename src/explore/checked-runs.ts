@@ -5,11 +5,15 @@
 // Once a checked run shows two nodes that hold one mutable object, every run passes through
 // `MutationFilter`, and is checked unless the filter clears it. After the diagnostic
 // `shared-object`, all runs are checked.
+//
+// The first seed, and the first that duplicates each type of message, are also compared with their
+// repetitions; see `repeated-runs.ts`.
 
 import { hashText } from '../simulator/kernel/text-hash.ts'
 import { skipFirstRunCheck } from '../simulator/simulation/isolation/isolation-checks.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import type { Run, SimulationOptions } from '../simulator/simulation/simulation.ts'
+import { compareWithRepetitions } from './repeated-runs.ts'
 
 const sampleInterval = 64
 
@@ -28,7 +32,7 @@ const sharingScenarios = new WeakSet<Scenario>()
 export type CheckOptions = Pick<SimulationOptions, 'messages' | 'sharingReport'>
 
 /** Repeats a run that did not fail. */
-export type Repetition = (options: CheckOptions) => void
+export type Repetition = (options: CheckOptions) => Run
 
 /** The paths of a run that did not fail. */
 export interface RunPaths {
@@ -36,6 +40,8 @@ export interface RunPaths {
   readonly id: string
   readonly isChecked: boolean
   readonly paths: readonly string[]
+  /** The method of `CheckedRuns` that a new path calls for, if not `check`. */
+  readonly repetition?: 'compare'
 }
 
 /** A path is a type of message that was sent, or a crash. */
@@ -53,14 +59,18 @@ export class CheckedRuns {
   private readonly paths = new Set<string>()
   private readonly makesRepetitions: boolean
   private firstSeed: string | undefined
+  private hasComparedFirstSeed = false
+  private readonly vitals: Int32Array | undefined
   private includesAll = false
   private readonly uncleared: [id: string, repeat: Repetition][] = []
 
   /**
    * @param firstSeed Given if the runs are only a part of the campaign that starts at this seed. A
    *   part repeats no run: the whole campaign adds the `firstVisits` of its parts in order.
+   * @param vitals Progress counters shared with a watchdog thread.
    */
-  constructor(scenario: Scenario, firstSeed?: number) {
+  constructor(scenario: Scenario, firstSeed?: number, vitals?: Int32Array) {
+    this.vitals = vitals
     this.scenario = scenario
     this.firstSeed = firstSeed?.toString()
     // Real code sends only copies.
@@ -98,6 +108,30 @@ export class CheckedRuns {
       if (!this.makesRepetitions) this.clearedRuns.push(Number(run.id))
     } else if (this.makesRepetitions && this.uncleared.length < unclearedRunsMax)
       this.uncleared.push([run.id, repeat])
+  }
+
+  /**
+   * Adds the run of a seed that did not fail, and compares it if it is the first, or the first to
+   * duplicate some type of message.
+   * @throws UsageError if a repetition differs.
+   */
+  compareIfFirst(run: Run): void {
+    const id = run.plan.seed
+    const isFirst = id === this.firstSeed && !this.hasComparedFirstSeed
+    this.hasComparedFirstSeed ||= isFirst
+    const { messages, faults } = run.stats
+    if (!isFirst && !faults.duplication) return
+    const paths = Object.keys(messages)
+      .filter((type) => messages[type]!.duplicated > 0)
+      .map((type) => `duplicate ${type}`)
+    // Even a part compares the first seed, because only its own thread has seen its first run.
+    if (this.add({ id, isChecked: isFirst, paths, repetition: 'compare' }) || isFirst)
+      compareWithRepetitions(this.scenario, run, this.vitals)
+  }
+
+  /** @throws UsageError if the run differs from a repetition. */
+  compare(_id: string, repeat: Repetition): void {
+    compareWithRepetitions(this.scenario, repeat({ messages: 'trusted' }), this.vitals)
   }
 
   /** Includes every further run, and checks the earlier ones. */

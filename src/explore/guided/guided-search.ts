@@ -133,10 +133,10 @@ export class GuidedSearch {
   }
 
   /** Replays a guided run from its plan, which the checks for shared memory need. */
-  repeat(runNumber: number, options: Omit<GuidedRunOptions, 'until'>): void {
+  repeat(runNumber: number, options: Omit<GuidedRunOptions, 'until'>): Run {
     const progress = options.vitals && { vitals: options.vitals }
     const { checked, until, recordPlan } = this.prepare(runNumber, progress)
-    simulate(checked, { plan: recordPlan(), until, ...options })
+    return simulate(checked, { plan: recordPlan(), until, ...options })
   }
 
   /** Executes a guided run, and returns its decisions as a plan. */

@@ -291,7 +291,10 @@ export class ParallelCampaign {
     let runError: RunError | null = null
     for (const visit of findings.firstVisits ?? [])
       if (checkedRuns.add(visit))
-        runError ??= await repeat({ first: Number(visit.id), last: Number(visit.id) })
+        runError ??= await repeat(
+          { first: Number(visit.id), last: Number(visit.id) },
+          visit.repetition,
+        )
     const needsFullCheck = () => hadFullCheck || showsSharedObject(batch.diagnostics)
     const { clearedRuns = [], ...rest } = findings
     if (batch.failed === 0 && checkedRuns.hasSharedObject)

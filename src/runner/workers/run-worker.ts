@@ -44,7 +44,7 @@ export interface WorkItem extends RunSettings {
   /** The first seed of the range before it was split into items. */
   readonly firstSeed?: number
   /** Repeats runs with this method of `CheckedRuns`, and does not count them. */
-  readonly repetition?: 'check' | 'checkIfMutated'
+  readonly repetition?: 'check' | 'checkIfMutated' | 'compare'
   readonly kind: 'seed' | SearchStage
   /** The limits of systematic runs, whose range is one number. */
   readonly systematic?: SystematicWork
@@ -151,7 +151,7 @@ export function runTask(scenario: Scenario, task: RunTask): WorkResult {
   const campaign = new Campaign(
     scenario,
     execute,
-    new CheckedRuns(scenario, task.firstSeed ?? seeds.first),
+    new CheckedRuns(scenario, task.firstSeed ?? seeds.first, vitals),
   )
   campaign.countDepartures(seeds.first - (task.firstSeed ?? seeds.first), vitals)
   let runError: RunError | null = null
@@ -211,9 +211,15 @@ export function runTask(scenario: Scenario, task: RunTask): WorkResult {
     const computeDeepHash = () =>
       simulate(scenario, { plan, vitals, messages: 'trusted', deepHash: 'exact' }).hash
     const firstHash = computeDeepHash()
-    const run = runPlan()
-    if (firstHash !== computeDeepHash()) throw new Divergence(plan)
-    return run
+    const requireSameHash = () => {
+      if (firstHash !== computeDeepHash()) throw new Divergence(plan)
+    }
+    try {
+      return runPlan()
+    } finally {
+      // This replaces the campaign's own refusal, which does not name the event.
+      requireSameHash()
+    }
   }
 
   function execute(options: Parameters<RunExecutor>[0], runKind: RunKind): Run {

@@ -129,6 +129,7 @@ export function traceProperty<
         return answer
       }
       return {
+        memory,
         ...(onOutput && {
           onOutput: (output) =>
             toOutputMessage(count(outputs.call(onOutput, memory, output, output.value)), output),

@@ -75,5 +75,6 @@ it('an option that only a restart reads is refused in the first checked run with
 it('a list in the options keeps what the runs have added, and nothing else', () => {
   const booted = []
   countPassed(create({ booted }, (options, self) => options.booted.push(self) > 0, 1))
-  expect(booted).toEqual(['n1', 'n1', 'n1'])
+  // Three seeds, and two repetitions of the first.
+  expect(booted).toEqual(Array(5).fill('n1'))
 })

@@ -110,7 +110,7 @@ it('a rare mutation of a message in flight is refused if nodes share an object',
   expect(() => runSeeds(replicate(mutating))).toThrow(SharingError)
 })
 
-it('a shared object that never changes causes no warning, and no run is repeated', () => {
+it('a shared object that never changes causes no warning, and only the first run is repeated', () => {
   let boots = 0
   const counting = defineVariant(sharing, {
     boot(_state, _ctx, next) {
@@ -119,7 +119,7 @@ it('a shared object that never changes causes no warning, and no run is repeated
     },
   })
   expect(runSeeds(replicate(counting))).toEqual([])
-  expect(boots).toBe(2 * 60)
+  expect(boots).toBe(2 * (60 + 2))
 })
 
 const unsent = []

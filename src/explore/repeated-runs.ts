@@ -1,0 +1,61 @@
+// Finds two things that a simulation allows and real machines do not: a variable outside the nodes'
+// states, and the comparison of a received object by identity. A run that has passed is repeated
+// twice with the deep hash, the second time with copied messages. A variable that keeps changing, or
+// an identity, makes the two differ. A variable that is set once makes them differ from the run.
+// The first repetition also checks the properties' memories; see `memory-guard.ts`.
+
+import { ValueHash } from '../simulator/data/value-hash.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import { withMemoryGuard } from '../simulator/simulation/isolation/memory-guard.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
+import { simulate } from '../simulator/simulation/simulate.ts'
+import type { Run } from '../simulator/simulation/simulation.ts'
+
+/** Only the start of a longer run is repeated. */
+const repeatedEventsMax = 50_000
+
+/**
+ * Does nothing if the run has real code or an external program. Those get copies of their messages,
+ * and may put data into them that no seed decides.
+ * @param vitals Progress counters shared with a watchdog thread.
+ * @throws UsageError if a repetition differs, or a node changes the memory of a property.
+ */
+export function compareWithRepetitions(declared: Scenario, run: Run, vitals?: Int32Array): void {
+  const { plan } = run
+  const scenario = selectVariant(declared, plan)
+  const specs = [...Object.values(scenario.nodes), ...Object.values(scenario.versions)]
+  if (specs.some(({ definition }) => definition.isReal || definition.isExternal)) return
+  const isWhole = run.events <= repeatedEventsMax
+  const limited = isWhole ? scenario : { ...scenario, events: repeatedEventsMax }
+  const repeat = (subject: Scenario, messages: 'trusted' | 'copied') =>
+    simulate(subject, { plan, messages, deepHash: 'exact', ...(vitals && { vitals }) })
+
+  const outcome = isWhole && hashOutcome(run)
+  const repeated = repeat({ ...limited, holds: scenario.holds.map(withMemoryGuard) }, 'trusted')
+  if (isWhole && hashOutcome(repeated) !== outcome) throw createVariableError(run)
+  // Properties may compare by identity, and must not end these runs.
+  const unchecked = { ...limited, holds: [], violates: [], reaches: [] }
+  const copy = (subject: Scenario) => repeat(subject, 'copied').hash
+  if (copy(limited) === repeated.hash) return
+  const { hash } = repeat(unchecked, 'trusted')
+  if (repeat(unchecked, 'trusted').hash !== hash) throw createVariableError(run)
+  if (copy(unchecked) !== hash) throw createIdentityError(run)
+}
+
+/** What can be compared of a run without the deep hash. */
+function hashOutcome({ events, endedAt, stats, states, history }: Run): number {
+  return new ValueHash(true).hash([events, endedAt, stats.messages, { ...states }, history])
+}
+
+function createVariableError({ plan }: Run): UsageError {
+  return new UsageError(
+    `Expected the seed ${plan.seed} to give the same run again, but its repetition differs. Something outlives a run, such as a variable of a module that a handler changes. Real nodes would not share it, and a crash would reset it. Keep it in the node's state; lightcone run --check-determinism names the first event that differs.`,
+  )
+}
+
+function createIdentityError({ plan }: Run): UsageError {
+  return new UsageError(
+    `Expected nodes to compare objects by value, but the run of the seed ${plan.seed} changes if its messages are copied, as a real network copies them. A handler depends on the identity of an object in a message, as with ===, includes or a Set. Compare an id or the fields instead.`,
+  )
+}
