@@ -224,10 +224,10 @@ import { defineNode, percent, scenario, seconds } from 'lightcone'
 let next = 0
 const node = defineNode('node', {
   initial: () => ({ seen: [] }),
-  boot: (_state, ctx) => ctx.send(ctx.self, { type: 'pay', payment: {} }),
+  boot: (_state, ctx) => ctx.broadcast({ type: 'pay', payment: {} }),
   on: { pay: ({ seen }, { payment }) => void (${handler}) },
 })
-export default scenario({ title: 'Pay', nodes: { n1: node() }, network: { duplication: percent(5) }, until: seconds(1) })
+export default scenario({ title: 'Pay', nodes: { n1: node(), n2: node() }, network: { duplication: percent(5) }, until: seconds(1) })
 `,
     )
   try {
