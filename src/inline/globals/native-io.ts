@@ -8,7 +8,8 @@ import { type Incarnation, programAdvice, realWorldAdvice } from '../run/incarna
 import { getCurrentOwner } from '../run/ownership.ts'
 import { isInFinishHook } from '../run/run-ending.ts'
 import { loadBinding } from './builtin-modules.ts'
-import { isCalledByTooling, listFunctions } from './real-io.ts'
+import { isCalledByLoader } from './module-loaders.ts'
+import { listFunctions } from './real-io.ts'
 import { wrap } from './wrappers.ts'
 
 const fileAction = 'used a real file'
@@ -31,7 +32,7 @@ function refuseCall(
   wrap(owner, name, {
     apply(original, self, args) {
       const node = getCurrentOwner() as Incarnation | null
-      if (node !== null && isRefused(args) && !isInFinishHook() && !isCalledByTooling())
+      if (node !== null && isRefused(args) && !isInFinishHook() && !isCalledByLoader())
         throw node.refuse(action, action === fileAction ? programAdvice : realWorldAdvice)
       return Reflect.apply(original, self, args)
     },
@@ -45,7 +46,7 @@ function loadBindingOrWarn(name: string, unguardedAction: string): object {
   if (binding !== null || missingBindings.has(name)) return binding ?? {}
   missingBindings.add(name)
   process.emitWarning(
-    `A guard of lightcone is missing, because process.binding('${name}') is not available in this Node.js (${process.version}). Simulated code can ${unguardedAction} unnoticed, through a function that was saved before lightcone was loaded. Load lightcone/hermetic first, as a setup file or with --import.`,
+    `A guard of lightcone is missing, because process.binding('${name}') is not available in this Node.js (${process.version}). Simulated code can ${unguardedAction} unnoticed, through a function that was saved before lightcone was loaded. Load lightcone/inline first, as a setup file or with --import.`,
     { code: 'LIGHTCONE_MISSING_GUARD' },
   )
   return {}

@@ -5,12 +5,9 @@
 import childProcess from 'node:child_process'
 import dgram from 'node:dgram'
 import dns from 'node:dns'
-import { captureFrames } from '../../corpus/caller.ts'
 import { programAdvice, realWorldAdvice } from '../run/incarnation.ts'
+import { isCalledByLoader } from './module-loaders.ts'
 import { wrapFunctions } from './wrappers.ts'
-
-/** A module loader that is further down the stack than this does not excuse real I/O. */
-const toolingFramesMax = 100
 
 /** Lists the names of a module's functions, without its classes. Reads no lazy getters. */
 export function listFunctions(module: object): string[] {
@@ -28,20 +25,10 @@ function refuseCalls(
   for (const name of names)
     wrapFunctions(owner, prefix, {
       [name]: (node, _args, callOriginal) => {
-        if (name.endsWith('Sync') && isCalledByTooling()) return callOriginal()
+        if (name.endsWith('Sync') && isCalledByLoader()) return callOriginal()
         throw node.refuse(`called ${prefix}${name}`, advice)
       },
     })
-}
-
-/** Whether `require` is loading a module, or the test runner is formatting a stack trace. */
-export function isCalledByTooling(): boolean {
-  // Raw frames, because the test runner's formatter may itself read files.
-  return captureFrames(toolingFramesMax, isCalledByTooling).some((frame) =>
-    /^node:internal\/modules\/|[\\/]vite[\\/].*module-runner|[\\/]jest-runtime[\\/]/.test(
-      frame.getFileName() ?? '',
-    ),
-  )
 }
 
 export function wrapRealIo(): void {
