@@ -72,7 +72,7 @@ const withSources = (mode: string) => ({
       // Node 20 parses these certificates at each start, and only installations need them.
       ...(mode !== 'installed' && { NODE_EXTRA_CA_CERTS: '' }),
     },
-    setupFiles: ['test/setup.ts'],
+    setupFiles: ['test/setup.ts', 'test/real-servers-setup.ts'],
     // Coverage is measured only in modules that vitest runs.
     server: { deps: { external: mode === 'coverage' ? [] : [nativeSources] } },
     // vitest does not know what the native sources import.
@@ -123,7 +123,7 @@ function separateInlineTests({ resolve, test }: ReturnType<typeof withSources>) 
     {
       name: 'inline',
       include: inline.filter((path) => !unguarded.includes(path)),
-      setupFiles: ['src/inline/hermetic.ts', ...test.setupFiles],
+      setupFiles: ['src/inline/hermetic.ts', 'test/setup.ts'],
     },
     { name: 'unguarded', include: unguarded },
   ].map((project) => ({ resolve, test: { ...shared, ...project } }))

@@ -18,8 +18,8 @@ async function connectRealClient() {
 }
 
 async function runInlineTest(prepare) {
-  const { simulated } = await import('lightcone/inline')
-  await prepare?.()
+  const { allowRealServers, simulated } = await import('lightcone/inline')
+  await prepare?.(allowRealServers)
   await simulated({ seeds: 3 }, async (sim) => {
     sim.node('api', () => http.createServer((_, response) => response.end('ok')).listen(80))
     const response = await fetch('http://api')
@@ -32,9 +32,13 @@ const cases = {
     createHook({ init() {} })
       .enable()
       .disable(),
-  'lightcone/hermetic': () => runInlineTest(() => import('lightcone/hermetic')),
-  'no real client': () => runInlineTest(),
-  'an open real client': () => runInlineTest(connectRealClient),
+  hermetic: () => runInlineTest(),
+  'no real client': () => runInlineTest((allowRealServers) => allowRealServers()),
+  'an open real client': () =>
+    runInlineTest((allowRealServers) => {
+      allowRealServers()
+      return connectRealClient()
+    }),
 }
 
 async function awaitRepeatedly() {

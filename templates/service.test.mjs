@@ -1,5 +1,3 @@
-// Keeps this file from reaching real servers. It must come first.
-import 'lightcone/hermetic'
 import { ms, serviceFaults } from 'lightcone'
 import { postgres } from 'lightcone/databases'
 import { program } from 'lightcone/host'

@@ -49,7 +49,7 @@ const PLATFORM: readonly Row[] = [
   ['databases', 'real PostgreSQL and Redis as nodes', 'databases'],
   ['external', 'a program in any language as a node', 'external'],
   ['maelstrom', "programs that speak Maelstrom's protocol", 'maelstrom'],
-  ['hermetic', 'a setup file that keeps tests away from real servers', 'isolation'],
+  ['hermetic', 'a setup file that blocks real servers even before the first test', 'isolation'],
   ['jest-preset', 'a preset for Jest', 'test-runners'],
   ['jest-environment', 'the environment of that preset', 'test-runners'],
   ['vitest-pool', "warm threads in vitest's watch mode", 'tests'],

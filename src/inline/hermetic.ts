@@ -1,5 +1,5 @@
-// `lightcone/hermetic`: the setup file for simulated tests. It wraps the globals as `lightcone/inline`
-// does, and keeps the test file from opening real connections and starting threads. It is not in
+// `lightcone/hermetic`: a setup file for simulated tests. It wraps the globals as `lightcone/inline`
+// does, and makes the process hermetic at once, without waiting for an inline test. It is not in
 // `entries`, because tools import all of those.
 
 import { installGlobals } from './globals/install.ts'
@@ -8,7 +8,7 @@ import { watchForSkippedReplay } from './saved/test-file-end.ts'
 import { observeTestRunners } from './scheduling/test-runners.ts'
 
 installGlobals()
-enterHermeticMode()
+enterHermeticMode('lightcone/hermetic')
 observeTestRunners()
 // Under vitest's `isolate: false`, only setup files are evaluated again for each test file.
 watchForSkippedReplay()

@@ -18,6 +18,7 @@ import { jestFile } from './jest/jest-state.ts'
 import { findJobChannel } from './jobs/job-messages.ts'
 import { serveRuns } from './jobs/job-server.ts'
 import { readJobSettings } from './jobs/job-settings.ts'
+import { enterHermeticModeByDefault } from './real-sockets/opt-out.ts'
 import { findCurrentNode } from './run/incarnation.ts'
 import { FailureFiles } from './saved/failure-files.ts'
 import { registerCall } from './saved/test-file-end.ts'
@@ -34,7 +35,8 @@ import { nameCurrentCall } from './vitest/vitest-state.ts'
  * run's `seed`, `hash` and `plan`.
  *
  * The body runs many times, so it must create all its mutable state itself. The real event loop
- * turns between runs, and they stop if the test is cancelled.
+ * turns between runs, and they stop if the test is cancelled. From this call on, the process reaches
+ * no real server, unless the test's file has called `allowRealServers`.
  *
  * @throws UsageError for an invalid option. Leaks into the real world and nondeterminism reject the
  *   promise with a `UsageError`.
@@ -117,6 +119,7 @@ export function simulateVariants(
       restoreBreakpoints()
     }
   }
+  enterHermeticModeByDefault()
   watchForStalls()
   const result = runInSlices(restartOnDiscovery(runTest), listRunningTests())
   // In a job, the code after the call must not run, not even a `finally`.

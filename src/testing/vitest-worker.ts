@@ -4,6 +4,14 @@ import { parentPort } from 'node:worker_threads'
 import type { WorkerGlobalState } from 'vitest'
 import * as vitest from 'vitest/worker'
 import { isInstalled, libraryRequire } from '../compiler/files.ts'
+import {
+  closeFileScope,
+  type FileScope,
+  findFileScope,
+  openFileScope,
+  scopeTimerModules,
+  scopeTimers,
+} from './file-scope.ts'
 
 // The worker entry point of `warmThreads`. Like vitest's own, but it keeps listening after a stop
 // request.
@@ -15,10 +23,16 @@ const listeners: ((message: unknown) => void)[] = []
  */
 const ownFolder = fileURLToPath(new URL('..', import.meta.url))
 let latestState: WorkerGlobalState | undefined
+let scope: FileScope | undefined
 
 function createRunner(method: 'run' | 'collect'): Parameters<typeof vitest.init>[0]['runTests'] {
   return (state, traces) => {
     latestState = state
+    // An idle thread stays hermetic. Under `isolate: false`, files share a scope with their modules.
+    if (scope?.hasEnded !== false) {
+      closeFileScope()
+      scope = openFileScope()
+    }
     state.rpc = withoutModuleSnapshot(state.rpc)
     return vitest.runBaseTests(method, state, traces)
   }
@@ -67,6 +81,9 @@ function resetMocker(): void {
   mocker.options.resolveId = (id, importer) => latestState!.rpc.resolve(id, importer, 'ssr')
 }
 
+scopeTimerModules()
+scopeTimers(globalThis, findFileScope)
+
 vitest.init({
   post(response) {
     const isLast = response?.type === 'stopped'
@@ -81,6 +98,7 @@ vitest.init({
   runTests: createRunner('run'),
   collectTests: createRunner('collect'),
   teardown() {
+    if (scope !== undefined) scope.hasEnded = true
     // Keep the first listener, which receives the next start request. Each start adds the others
     // again.
     for (const listener of listeners.splice(1)) port.off('message', listener)

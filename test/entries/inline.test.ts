@@ -18,6 +18,7 @@ function runCase(name: string, coverageFolder = '') {
 describe('after an inline test', { tags: 'slow' }, () => {
   test.each([
     ['the async hook is on only while a real client may reconnect', 'client'],
+    ['the async hook is off in the hermetic mode', 'hermetic'],
     ['a promise of a run sends nothing, although the async hook was off', 'promise'],
     ['a bound callback of a run sends nothing, although the async hook was off', 'resource'],
     ['the debugger is turned off for other code, and on again for the next test', 'debugger'],

@@ -8,7 +8,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 
 const [entry, name] = process.argv.slice(2)
 const { now } = Date
-const { simulated } = await import(entry)
+const { allowRealServers, simulated } = await import(entry)
+if (name !== 'hermetic') allowRealServers()
 const runOnce = (body) => simulated({ seed: 1, corpus: false }, body)
 
 const server = net.createServer((socket) => socket.end('hello'))
@@ -46,6 +47,12 @@ const cases = {
     assert.equal(await isHookOn(), true)
     clearTimeout(retryTimer)
     while (await isHookOn()) await sleep(50)
+  },
+
+  async hermetic() {
+    await sleep(0).then(() => once(connect(), 'connect'))
+    await runOnce((sim) => sim.sleep(1))
+    assert.equal(await isHookOn(), false)
   },
 
   promise: () =>

@@ -6,7 +6,7 @@ import { runSlowTest, slowWork } from '../testing/slow-event.ts'
 import { Consumer } from './consumer.ts'
 
 const manual = readFileSync('docs/test-runners.md', 'utf8')
-const [projects, jestExample, environment, nodeExample] = manual.match(/(?<=```js(on)?\n)[^`]+/g)!
+const [preset, jestExample, environment, nodeExample] = manual.match(/(?<=```js(on)?\n)[^`]+/g)!
 
 let consumer: Consumer
 
@@ -96,13 +96,33 @@ test('${title}', () => simulated({}, async () => expect(1).${check}))`,
     expect(runNode(1, '--env-file=replay.env', ...args, '-t', 'old')).toContain('No test took')
   })
 
-  it('applies the setup file to simulated tests alone, in one process', () => {
-    for (const name of ['batch.sim.test.js', 'real.test.js'])
+  it.each([
+    ['by default', JSON.parse(preset)],
+    [
+      'under the setup file',
+      {
+        projects: [
+          {
+            testMatch: ['**/*.sim.test.js'],
+            preset: 'lightcone',
+            setupFiles: ['lightcone/hermetic'],
+          },
+          { testRegex: '(real|both).test.js', preset: 'lightcone' },
+        ],
+      },
+    ],
+  ])('ends the hermetic mode with its file %s, in one process', (_, settings) => {
+    for (const name of ['batch.sim.test.js', 'real.test.js', 'both.test.js'])
       consumer.copy(`test/installed/jest/mixed/${name}`, `mixed/second-${name}`)
-    const config = JSON.stringify({ ...JSON.parse(projects), globalSetup: './mixed/server.cjs' })
+    const config = JSON.stringify({ ...settings, globalSetup: './mixed/server.cjs' })
     expect(runNode(0, jest, '--config', config, '--runInBand', 'mixed')).toMatch(
-      /Suites: .*4 passed/,
+      /Suites: .*6 passed/,
     )
+  })
+
+  it("lets a node load a module, which writes Jest's cache but no file of its own", () => {
+    const args = [jest, '--preset=lightcone', '--cacheDirectory=cold-cache', 'loading']
+    expect(runNode(0, ...args)).toContain('4 passed')
   })
 
   it('runs databases under the setup file', () => {
@@ -147,9 +167,34 @@ describe('other runners', () => {
     expect(runNode(1, ...mocha, file)).toMatch(/2 passing.*1 failing.*times out/s)
   })
 
+  it("keep mocha's process hermetic after one file's inline test, unless the command opts out", () => {
+    const imports = "const { allowRealServers, simulated } = require('lightcone/inline')"
+    const inlineTest = "it('simulates', () => simulated({ seeds: 1 }, () => {}))"
+    consumer.write('first.cjs', `${imports}\n${inlineTest}`)
+    consumer.write(
+      'second.cjs',
+      `${imports}
+allowRealServers()
+${inlineTest}
+it('connects', (done) => {
+  const net = require('node:net')
+  const server = net.createServer((socket) => socket.end()).unref().listen(0, '127.0.0.1', () =>
+    net.connect(server.address().port, '127.0.0.1', done).on('error', done).resume())
+})`,
+    )
+    consumer.write('real.env', 'LIGHTCONE_REAL_SERVERS=1')
+    const mocha = ['node_modules/mocha/bin/mocha.js', '--timeout', '60000']
+    runNode(0, ...mocha, 'second.cjs')
+    expect(runNode(1, ...mocha, 'first.cjs', 'second.cjs')).toMatch(
+      /2 passing.*1 failing.*LIGHTCONE_REAL_SERVERS=1/s,
+    )
+    runNode(0, '--env-file=real.env', ...mocha, 'first.cjs', 'second.cjs')
+    runNode(1, ...mocha, '--require', 'lightcone/hermetic', 'second.cjs')
+  })
+
   it.each([
-    ['node', '--import lightcone/hermetic --test'],
-    ['mocha', 'node_modules/mocha/bin/mocha.js --require lightcone/hermetic --timeout 60000'],
+    ['node', '--test'],
+    ['mocha', 'node_modules/mocha/bin/mocha.js --timeout 60000'],
   ])('%s saves a failure, replays it, and passes once it is fixed', (runner, command) => {
     const file = `${runner}.test.mjs`
     const source = runner === 'node' ? nodeExample! : nodeExample!.replace(/import \{ it.*/, '')
@@ -159,5 +204,37 @@ describe('other runners', () => {
     expect(runNode(1, ...args)).toContain('still fails')
     consumer.write(file, source)
     runNode(0, ...args)
+  })
+})
+
+describe('loaders with a cache', () => {
+  beforeAll(() => install('tsx', 'jiti', '@babel/core@7', '@babel/register@7'))
+
+  it.each([
+    ['tsx', ['--import', 'tsx'], ''],
+    ['jiti', [], "load = require('jiti').createJiti(__filename)"],
+    ['Babel', [], "require('@babel/register')({ extensions: ['.ts'] })"],
+    ["Node's compile cache", [], "require('node:module').enableCompileCache?.('compile-cache')"],
+  ])('%s loads a module in a node, which cannot write a file', (name, flags, register) => {
+    const extension = name.startsWith('Node') ? 'cjs' : 'ts'
+    // No cache has seen these texts.
+    const comment = `// ${consumer.folder} ${name}`
+    consumer.write(`reads.${extension}`, `${comment}\nexports.value = 1`)
+    consumer.write(
+      `writes.${extension}`,
+      `${comment}\nrequire('fs').writeFileSync('users.json', '')`,
+    )
+    consumer.write('users.json', 'ann')
+    consumer.write(
+      'loads.cjs',
+      `const assert = require('node:assert')
+const { simulated } = require('lightcone/inline')
+let load = require
+${register}
+simulated({ seeds: 2 }, () => assert.equal(load('./reads.${extension}').value, 1)).then(() =>
+  assert.rejects(simulated({ seeds: 2 }, () => load('./writes.${extension}')), /real file at writes/))`,
+    )
+    runNode(0, ...flags, 'loads.cjs')
+    expect(readFileSync(`${consumer.folder}/users.json`, 'utf8')).toBe('ann')
   })
 })

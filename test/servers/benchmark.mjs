@@ -10,10 +10,12 @@ import Redis from 'ioredis'
 import { transform } from 'sucrase'
 import { postgres, redis } from '../../dist/entries/databases.js'
 import { program } from '../../dist/entries/host.js'
-import { simulated } from '../../dist/entries/inline.js'
+import { allowRealServers, simulated } from '../../dist/entries/inline.js'
 import { chaos, ms, seconds } from '../../dist/lightcone.js'
 import { fakeProvider, migrate, placeOrder } from './orders/fixtures.mjs'
 import { connect, startPlainPostgres } from './plain-servers.mjs'
+
+allowRealServers()
 
 const msPerTick = 1_000 / Number(execFileSync('getconf', ['CLK_TCK']))
 const keys = ['a', 'b', 'c', 'd', 'e']

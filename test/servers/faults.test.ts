@@ -7,9 +7,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import Redis from 'ioredis'
 import { databaseFault, deploy, kill, ms, restart, seconds } from 'lightcone'
 import { postgres, redis } from 'lightcone/databases'
-import { simulated } from 'lightcone/inline'
+import { allowRealServers, simulated } from 'lightcone/inline'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { connect, schema, startPlainPostgres, startPlainRedis } from './plain-servers.mjs'
+
+allowRealServers()
 
 const [db, cache] = await Promise.all([postgres({ setup: schema }), redis()])
 

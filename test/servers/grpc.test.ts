@@ -7,12 +7,20 @@ import { isDeepStrictEqual, promisify } from 'node:util'
 import grpc from '@grpc/grpc-js'
 import { heal, kill, ms, partition, restart, seconds, serviceFaults } from 'lightcone'
 import { program } from 'lightcone/host'
-import { checkConformance, type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
+import {
+  allowRealServers,
+  checkConformance,
+  type Sim,
+  type SimulatedOptions,
+  simulated,
+} from 'lightcone/inline'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { createServer, runProbes, withClient } from './grpc/connect-probes.mjs'
 import expected from './grpc/expected.json' with { type: 'json' }
 import { type ProbeResults, runOnNode } from './grpc/real-cluster.ts'
 import service from './grpc/service.cjs'
+
+allowRealServers()
 
 const Client = grpc.makeGenericClientConstructor(service, 'Probe')
 const once = { seed: 1, corpus: false } as const

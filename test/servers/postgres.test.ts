@@ -1,11 +1,13 @@
 import knex from 'knex'
 import { always, clog, constant, crash, ms, seconds, wipe } from 'lightcone'
 import { postgres } from 'lightcone/databases'
-import { simulated } from 'lightcone/inline'
+import { allowRealServers, simulated } from 'lightcone/inline'
 import pg from 'pg'
 import postgresJs from 'postgres'
 import { describe, expect, it } from 'vitest'
 import { connect, schema, startPlainPostgres } from './plain-servers.mjs'
+
+allowRealServers()
 
 const db = await postgres({
   async setup(url) {

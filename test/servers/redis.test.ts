@@ -1,9 +1,11 @@
 import Redis from 'ioredis'
 import { ms, seconds, serviceFaults, wipe } from 'lightcone'
 import { redis } from 'lightcone/databases'
-import { simulated } from 'lightcone/inline'
+import { allowRealServers, simulated } from 'lightcone/inline'
 import { expect, it } from 'vitest'
 import { startPlainRedis } from './plain-servers.mjs'
+
+allowRealServers()
 
 const cache = await redis({
   async setup(path) {

@@ -1,8 +1,10 @@
 import { execFileSync } from 'node:child_process'
 import { postgres } from 'lightcone/databases'
-import { simulated } from 'lightcone/inline'
+import { allowRealServers, simulated } from 'lightcone/inline'
 import { expect, it } from 'vitest'
 import { connect, startPlainPostgres } from './plain-servers.mjs'
+
+allowRealServers()
 
 const text = "it's; é\n\\.\ncurrent_date"
 

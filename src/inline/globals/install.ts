@@ -3,6 +3,7 @@ import { installContentDecoders } from '../../programs/describe/content-decoders
 import { createRuntimeError } from '../../simulator/kernel/runtimes.ts'
 import { observeAssertionErrors } from '../checks/hidden-failures.ts'
 import { jestFile, refuseJestSandbox } from '../jest/jest-state.ts'
+import { guardThreads } from '../real-sockets/thread-guard.ts'
 import { guardRealSockets } from '../real-sockets/write-guard.ts'
 import { wrapRaces } from '../run/continuations.ts'
 import { wrapHttp } from '../sockets/http.ts'
@@ -48,6 +49,7 @@ export function installGlobals(): void {
   // A piped `process.stdout` would inherit the guard's `write`, and so count as already wrapped.
   wrapOutput()
   guardRealSockets()
+  guardThreads()
   wrapNet()
   wrapHttp()
   wrapHttp2()

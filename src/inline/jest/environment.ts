@@ -3,18 +3,26 @@
 
 import { realpathSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
+import timerPromises from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { libraryRequire } from '../../compiler/files.ts'
 import { hitBridgeName } from '../../runner/debugger/method-finder.ts'
+import {
+  closeFileScope,
+  type FileScope,
+  openFileScope,
+  scopeTimerModules,
+  scopeTimers,
+} from '../../testing/file-scope.ts'
 import { bridgeName } from '../checks/assertion-coverage.ts'
 import { fakeTimerAdvice } from '../globals/fake-timers.ts'
 import { installGlobals } from '../globals/install.ts'
 import { trackSpies } from '../globals/spies.ts'
 import { wrapStackFormatter } from '../globals/stack-formatter.ts'
 import { wrapFunctions } from '../globals/wrappers.ts'
+import { enterHermeticMode, leaveHermeticMode } from '../real-sockets/hermetic-mode.ts'
 import { watchTestFile } from '../saved/test-file-end.ts'
 import { exportCondition, loaderKey } from './entry-loader.ts'
-import { beginHermeticFile, endHermeticFile } from './hermetic-file.ts'
 import {
   type CallName,
   type DeclaredTest,
@@ -25,6 +33,9 @@ import {
 } from './jest-state.ts'
 import { type CircusEvent, RunningJestTests } from './running-tests.ts'
 import { type Sandbox, shareBuiltInTypes, wrapSandbox } from './sandbox.ts'
+
+/** Unaffected by fake timers that a test installs later. */
+const { setImmediate: waitForImmediate } = timerPromises
 
 /** The parts of `jest-environment-node` that are used here. */
 interface NodeEnvironment {
@@ -91,6 +102,7 @@ const BaseEnvironment = loadNodeEnvironment()
 
 export default class LightconeEnvironment extends BaseEnvironment {
   readonly #file: string
+  readonly #scope: FileScope
   #test: Block | undefined
   #tests: readonly Block[] = []
   #callCount = 0
@@ -99,16 +111,24 @@ export default class LightconeEnvironment extends BaseEnvironment {
   readonly #runningTests = new RunningJestTests()
 
   constructor(config: JestConfig, context: { readonly testPath: string }) {
+    scopeTimerModules()
     installGlobals()
     super(config, context)
     const { global: sandbox } = this
     this.#file = context.testPath
+    const scope = openFileScope()
+    this.#scope = scope
+    // Jest itself uses the global timers outside the sandbox.
+    scopeTimers(sandbox, () => scope)
     let sandboxRequire = libraryRequire
     Object.defineProperty(sandbox, Symbol.for(loaderKey), {
       value(path: string, require: NodeJS.Require) {
         sandboxRequire = require
         // Node.js evaluates that module only for the first test file.
-        if (basename(path) === 'hermetic.js') beginHermeticFile(sandbox)
+        if (basename(path) === 'hermetic.js') {
+          enterHermeticMode('lightcone/hermetic')
+          scope.leaveHermeticMode = leaveHermeticMode
+        }
         return libraryRequire(path)
       },
     })
@@ -168,7 +188,10 @@ export default class LightconeEnvironment extends BaseEnvironment {
   }
 
   override async teardown(): Promise<void> {
-    await endHermeticFile()
+    this.#scope.hasEnded = true
+    // A request that the last hook has begun opens its socket in a later tick.
+    await waitForImmediate()
+    closeFileScope()
     setJestFile(undefined)
     return super.teardown()
   }

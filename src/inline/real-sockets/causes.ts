@@ -177,10 +177,15 @@ export function runAsEventOf(connection: RealConnection, callback: () => void): 
   }
 }
 
-/** Runs the synchronous runs of a test at full speed, and follows causes from then on. */
-export function suspendCauses<Result>(work: () => Result): Result {
+/** For the hermetic mode, in which no cause matters. A later `suspendCauses` follows them again. */
+export function stopFollowingCauses(): void {
   disableHook()
   stopWatchingRuns()
+}
+
+/** Runs the synchronous runs of a test at full speed, and follows causes from then on. */
+export function suspendCauses<Result>(work: () => Result): Result {
+  stopFollowingCauses()
   try {
     return work()
   } finally {

@@ -1,24 +1,23 @@
-// Under `lightcone/hermetic`, code outside the runs can neither reach a real server nor start a thread
-// that could. It then does not matter what a run leaves in a client, so no client is inspected.
+// In the hermetic mode, code outside the runs can neither reach a real server nor use a thread that
+// could. It then does not matter what a run leaves in a client, so no client is inspected.
+//
+// The mode begins at a process's first inline test (`opt-out.ts`), or when `lightcone/hermetic` loads.
+// So clients and servers may be older than the mode, and each is stopped when it is next used.
 
 import dgram from 'node:dgram'
-import { syncBuiltinESMExports } from 'node:module'
 import { type LookupFunction, Server, Socket } from 'node:net'
-import { normalize } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import workerThreads from 'node:worker_threads'
-import { captureFrames } from '../../corpus/caller.ts'
-import { libraryRoot } from '../../runner/package-paths.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { AnyFunction } from '../globals/wrappers.ts'
-import { findCurrentNode, realWorldAdvice } from '../run/incarnation.ts'
 import { isTrackingOwners } from '../run/ownership.ts'
+import { stopFollowingCauses } from './causes.ts'
 
 /** Unaffected by fake timers that a test installs later. */
 const { nextTick } = process
 
-/** Test runners compile and format code synchronously by waiting for a thread of these packages. */
-const toolPackages = /[\\/]node_modules[\\/](?:esbuild|synckit|@babel[\\/]register)[\\/]/
+/** What has begun the mode. No opt-out applies to `lightcone/hermetic`. */
+type Origin = 'lightcone/hermetic' | 'first test'
+
+let origin: Origin | undefined
 
 export let isHermetic = false
 
@@ -27,24 +26,38 @@ export const refusedActions = new Set<string>()
 
 let isInstalled = false
 
-export function enterHermeticMode(): void {
+export function enterHermeticMode(newOrigin: Origin): void {
+  origin = newOrigin
   isHermetic = true
+  stopFollowingCauses()
   if (isInstalled) return
   isInstalled = true
   refuseIncomingConnections()
   refuseDatagrams()
-  refuseThreads()
 }
 
-/** For Jest, which runs other test files in the same process. */
+/** For test runners that give the next file of a process its own modules. */
 export function leaveHermeticMode(): void {
   isHermetic = false
   refusedActions.clear()
 }
 
+/** Says how a test can get real servers and threads. */
+export function describeOptOut(): string {
+  return origin === 'lightcone/hermetic'
+    ? "If a file needs real servers or threads too, run it without lightcone/hermetic, and call allowRealServers() from 'lightcone/inline' at its top."
+    : "If a file needs real servers or threads too, call allowRealServers() from 'lightcone/inline' at its top. A process that test files share, as under mocha or vitest's isolate: false, stays hermetic after any other file's inline test: set LIGHTCONE_REAL_SERVERS=1 to opt the whole command out."
+}
+
+export function describeRefusal(action: string): string {
+  return origin === 'lightcone/hermetic'
+    ? `lightcone/hermetic refused ${action}.`
+    : `lightcone refused ${action}, because a process is hermetic from its first inline test on.`
+}
+
 /** Returns the error for an action. Also warns once, since many clients hide their errors. */
 export function reportRefusal(action: string): UsageError {
-  const message = `lightcone/hermetic refused ${action}. Create clients inside the test body or a node, and move tests that need real servers or threads to a file without this setup file.`
+  const message = `${describeRefusal(action)} Create clients inside the test body or a node. ${describeOptOut()}`
   if (!refusedActions.has(action)) process.emitWarning(message, { code: 'LIGHTCONE_HERMETIC' })
   refusedActions.add(action)
   return new UsageError(message)
@@ -73,16 +86,18 @@ function intercept<Owner extends object>(
   Reflect.set(owner, name, proxy)
 }
 
+/** The server of an accepted socket usually has no listener for its errors. */
+export function closeIncomingConnection(socket: Socket): void {
+  reportRefusal('an incoming real connection')
+  socket.destroy()
+}
+
 /** A server may listen, as many modules do when they are imported, but it gets no connection. */
 function refuseIncomingConnections(): void {
-  intercept(Server.prototype, 'listen', (server, _args, listen) => {
-    intercept(server, 'emit', (_server, [event, socket], emit) => {
-      if (event !== 'connection' || !(socket instanceof Socket)) return emit()
-      reportRefusal('an incoming real connection')
-      socket.destroy()
-      return false
-    })
-    return listen()
+  intercept(Server.prototype, 'emit', (server, [event, socket], emit) => {
+    if (event !== 'connection' || !server.listening || !(socket instanceof Socket)) return emit()
+    closeIncomingConnection(socket)
+    return false
   })
 }
 
@@ -93,18 +108,4 @@ function refuseDatagrams(): void {
     const callback = args.at(-1)
     if (typeof callback === 'function') nextTick(callback, error)
   })
-}
-
-function refuseThreads(): void {
-  function construct(original: AnyFunction, args: unknown[], newTarget: AnyFunction): object {
-    const caller = captureFrames(1, construct)[0]?.getFileName() ?? ''
-    const path = caller.startsWith('file:') ? fileURLToPath(caller) : normalize(caller)
-    if (!isHermetic || path.startsWith(libraryRoot) || toolPackages.test(path))
-      return Reflect.construct(original, args, newTarget)
-    throw (
-      findCurrentNode()?.refuse('started a thread', realWorldAdvice) ?? reportRefusal('a thread')
-    )
-  }
-  Reflect.set(workerThreads, 'Worker', new Proxy<object>(workerThreads.Worker, { construct }))
-  syncBuiltinESMExports()
 }

@@ -9,7 +9,7 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import { importOrderAdvice } from '../run/incarnation.ts'
 import { suspendCauses } from './causes.ts'
 import { listClientSockets, listClients, watchClients, watchFailures } from './clients.ts'
-import { isHermetic, refusedActions } from './hermetic-mode.ts'
+import { describeRefusal, isHermetic, refusedActions } from './hermetic-mode.ts'
 import type { RealConnection } from './real-connection.ts'
 import {
   findCaller,
@@ -176,7 +176,7 @@ export function refuseRealClients<Result>(runTest: () => Result, isFirstSlice: b
   if (isHermetic) return runTest()
   if (missingInternals.length > 0)
     throw new UsageError(
-      `lightcone cannot keep this test from reaching real servers, because this runtime (${process.version}) lacks ${missingInternals.join(', ')}. Use the setup file lightcone/hermetic, or Node.js 20 to 26.`,
+      `lightcone cannot keep this test from reaching real servers, because this runtime (${process.version}) lacks ${missingInternals.join(', ')}. Remove allowRealServers() and LIGHTCONE_REAL_SERVERS, or use Node.js 20 to 26.`,
       { code: 'unsupported-feature' },
     )
   if (isFirstSlice) destinations.clear()
@@ -204,7 +204,7 @@ export function describeBusyConnections(): string[] {
   if (isHermetic)
     return [...refusedActions].map(
       (action) =>
-        `lightcone/hermetic refused ${action}. If the test uses that client, create it inside the test body.`,
+        `${describeRefusal(action)} If the test uses that client, create it inside the test body.`,
     )
   return [...new Set(listBusyConnections().map(({ address }) => address))].map(
     (address) =>

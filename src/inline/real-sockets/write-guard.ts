@@ -27,7 +27,12 @@ import {
 } from './causes.ts'
 import { listClientSockets, listClients, trackClients } from './clients.ts'
 import { failIfDiscarded, warnOfDiscardedWrite } from './discarded-writes.ts'
-import { createFailingOptions, isHermetic, reportRefusal } from './hermetic-mode.ts'
+import {
+  closeIncomingConnection,
+  createFailingOptions,
+  isHermetic,
+  reportRefusal,
+} from './hermetic-mode.ts'
 import { isHttp2Session, listActiveHandles, listMissingInternals } from './node-internals.ts'
 import { internalFolders, internalSockets, RealConnection } from './real-connection.ts'
 
@@ -144,15 +149,23 @@ function refuseUseInRun(socket: NodeSocket): boolean {
   return true
 }
 
+const isInternalAddress = (address: string) =>
+  internalFolders.some((folder) => address.startsWith(folder))
+
 /**
- * Fails an outgoing connection that predates the hermetic mode, such as one that an earlier test file
- * has left in the pool of `fetch`. Returns whether the socket is one.
+ * Closes a connection that predates the hermetic mode, such as one in the pool of `fetch`. Returns
+ * whether the socket is one.
  */
 function closeEarlierConnection(socket: NodeSocket): boolean {
-  if (socket._handle instanceof SocketHandle || socket.server || 'fd' in socket) return false
+  if (socket._handle instanceof SocketHandle || 'fd' in socket) return false
+  if (socket.server) {
+    closeIncomingConnection(socket)
+    return true
+  }
   const address = findConnection(socket)?.address ?? socket.remoteAddress
-  if (address !== undefined) socket.destroy(reportRefusal(`a real connection to ${address}`))
-  return address !== undefined
+  if (address === undefined || isInternalAddress(address)) return false
+  socket.destroy(reportRefusal(`a real connection to ${address}`))
+  return true
 }
 
 /** Returns whether a write may go to a socket. */
@@ -174,6 +187,7 @@ function guardHttp2(instance: object, method: 'request' | 'write' | 'end'): void
       const socket = readPrivateField(self.session ?? self, 'socket') as Socket | undefined
       if (socket !== undefined && !admitWrite(socket)) {
         if (method !== 'request') return self
+        if (isHermetic && socket.errored) throw socket.errored
         throw new UsageError(`A simulated test has used this HTTP/2 client. ${realClientAdvice}`)
       }
       const stream = Reflect.apply(original, self, args)
@@ -193,12 +207,13 @@ export const missingInternals: string[] = []
 export function guardRealSockets(): void {
   if (isInstalled) return
   isInstalled = true
-  missingInternals.push(...listMissingInternals())
   const { prototype } = Socket
   watchBoundCallbacks()
   trackClients((client) => {
     if (isHttp2Session(client)) guardHttp2(client, 'request')
   })
+  // One probe creates an HTTP/2 session, so sessions from before lightcone are guarded too.
+  missingInternals.push(...listMissingInternals())
   prototype.connect = new Proxy(prototype.connect, {
     apply(original, socket, args) {
       const open = () => Reflect.apply(original, socket, args)
@@ -206,7 +221,7 @@ export function guardRealSockets(): void {
       // `net.connect` passes its normalized arguments as one array.
       const address = formatAddress(parseSocketArgs(args.flat())[0])
       if (!isHermetic) return openConnection(trackConnect(socket, address), open)
-      if (internalFolders.some((folder) => address.startsWith(folder))) return open()
+      if (isInternalAddress(address)) return open()
       return Reflect.apply(original, socket, [createFailingOptions(address)])
     },
   })

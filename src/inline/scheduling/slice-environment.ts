@@ -3,6 +3,7 @@
 import { installGlobals } from '../globals/install.ts'
 import { keepWrappers } from '../globals/wrappers.ts'
 import { refuseRealClients, waitForRealConnections } from '../real-sockets/real-client-check.ts'
+import { waitForEarlierThreads } from '../real-sockets/thread-guard.ts'
 import { checkMicrotaskDrain } from '../run/microtasks.ts'
 import { trackOwners } from '../run/ownership.ts'
 import { isolateGrpcState } from '../sockets/grpc-state.ts'
@@ -12,6 +13,7 @@ import { forgetAsyncAssertions } from '../vitest/vitest-state.ts'
 /** Waits for real work that a run could otherwise find half done. */
 export async function waitUntilQuiet(hasConcurrentTest: () => boolean): Promise<void> {
   await waitForRealConnections(hasConcurrentTest)
+  await waitForEarlierThreads()
   await waitForFetchParser()
 }
 

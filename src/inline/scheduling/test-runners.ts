@@ -35,6 +35,14 @@ export function listRunningTests(): readonly RunningTest[] {
   return usesNodeTest() || 'it' in globalThis || 'test' in globalThis ? [unknownTest] : []
 }
 
+/**
+ * Whether other test files may run in this process, under a runner other than vitest and Jest. They
+ * cannot if it is a script, or a process that `node --test` has started for one file.
+ */
+export function mayShareProcess(): boolean {
+  return !('NODE_TEST_CONTEXT' in process.env) && listRunningTests().length > 0
+}
+
 /** Must be called before the first test starts. */
 export function observeTestRunners(): void {
   if (usesNodeTest()) observeNodeTest()

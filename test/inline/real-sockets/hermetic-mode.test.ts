@@ -7,7 +7,7 @@ import net from 'node:net'
 import tls from 'node:tls'
 import { promisify } from 'node:util'
 import workerThreads from 'node:worker_threads'
-import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { listClients } from '../../../src/inline/real-sockets/clients.ts'
 import {
   enterHermeticMode,
@@ -23,7 +23,6 @@ let url: string
 let requests: string[]
 let connectionCount: number
 
-// This server listens before the mode begins, and so stands for one in another process.
 beforeEach(async () => {
   requests = []
   connectionCount = 0
@@ -45,7 +44,7 @@ test.each([
   ['http2', () => once(http2.connect(url), 'connect')],
   ['fetch', () => fetch(url).catch(({ cause }) => Promise.reject(cause))],
 ])('a connection of %s fails, and does not reach the server', async (_, connect) => {
-  enterHermeticMode()
+  enterHermeticMode('lightcone/hermetic')
   await expect(connect()).rejects.toThrow(`${refusal} a real connection to ${host}:${port}`)
   leaveHermeticMode()
   await once(http.get(url), 'response')
@@ -55,7 +54,7 @@ test.each([
 test('a connection from before the mode sends nothing that a run left in a batch', async () => {
   const socket = net.connect(port, host)
   await once(socket, 'connect')
-  enterHermeticMode()
+  enterHermeticMode('lightcone/hermetic')
   const batch = []
   await runOnce(() => batch.push('GET /simulated HTTP/1.1\r\nhost: a\r\n\r\n'))
   await expect(once(socket.end(batch[0]), 'close')).rejects.toThrow(refusal)
@@ -64,30 +63,60 @@ test('a connection from before the mode sends nothing that a run left in a batch
   expect(requests).toEqual(['/marker'])
 })
 
+test('an HTTP/2 session from before the mode sends no request', async () => {
+  const paths = []
+  const other = http2.createServer((request, response) =>
+    response.end(`${paths.push(request.url)}`),
+  )
+  await once(other.listen(0, host), 'listening')
+  onTestFinished(() => other.close())
+  const session = http2.connect(`http://${host}:${other.address().port}`).on('error', () => {})
+  await once(session.request({ ':path': '/real' }).resume(), 'close')
+  enterHermeticMode('lightcone/hermetic')
+  expect(() => session.request({ ':path': '/simulated' })).toThrow(refusal)
+  expect(paths).toEqual(['/real'])
+})
+
 test('a datagram is not sent', async () => {
   const socket = dgram.createSocket('udp4')
   onTestFinished(() => socket.close())
   await once(socket.bind(0, host), 'listening')
   const received = once(socket, 'message')
   const send = (text) => promisify(socket.send).call(socket, text, socket.address().port, host)
-  enterHermeticMode()
+  enterHermeticMode('lightcone/hermetic')
   await expect(send('simulated')).rejects.toThrow(refusal)
   leaveHermeticMode()
   await send('marker')
   expect(String((await received)[0])).toBe('marker')
 })
 
-test('a server sends nothing to another process', async () => {
-  enterHermeticMode()
-  const greeter = net.createServer((socket) => socket.end('hello'))
+/** Returns what another process reads from a new server, which calls `greet` for its connection. */
+async function readGreeting(greet: (socket: net.Socket) => void, onListening = () => {}) {
+  const greeter = net.createServer(greet)
   onTestFinished(() => greeter.close())
   await once(greeter.listen(0, host), 'listening')
+  onListening()
   const client = `net.connect(${greeter.address().port}, '${host}').pipe(process.stdout)`
-  expect((await promisify(execFile)(process.execPath, ['-e', client])).stdout).toBe('')
+  return (await promisify(execFile)(process.execPath, ['-e', client])).stdout
+}
+
+test('a server gets no connection, even if it has listened before the mode', async () => {
+  const greet = vi.fn((socket) => socket.end('hello'))
+  expect(await readGreeting(greet, () => enterHermeticMode('lightcone/hermetic'))).toBe('')
+  expect(await readGreeting(greet)).toBe('')
+  expect(greet).not.toHaveBeenCalled()
+})
+
+test('a connection that was accepted before the mode sends nothing', async () => {
+  const greeting = readGreeting((socket) => {
+    enterHermeticMode('lightcone/hermetic')
+    socket.end('hello')
+  })
+  expect(await greeting).toBe('')
 })
 
 test('no thread starts, inside or outside a run', async () => {
-  enterHermeticMode()
+  enterHermeticMode('lightcone/hermetic')
   const start = () => new workerThreads.Worker('', { eval: true })
   expect(start).toThrow(`${refusal} a thread`)
   await expect(runOnce(start)).rejects.toThrow('started a thread')
@@ -99,14 +128,14 @@ test('a run is the same as without the mode, and no client is recorded', async (
     expect(await (await fetch('http://api')).text()).toBe('ok')
   }
   const [{ hash }] = await runOnce(body)
-  enterHermeticMode()
+  enterHermeticMode('lightcone/hermetic')
   const client = new (class extends EventEmitter {})()
   expect(await runOnce(body)).toMatchObject([{ hash }])
   expect(listClients().includes(client)).toBe(false)
 })
 
 test('a test that waits for a refused client is told so', async () => {
-  enterHermeticMode()
+  enterHermeticMode('lightcone/hermetic')
   await once(net.connect(port, host), 'error')
   await expect(runOnce(() => new Promise(() => {}), { budget: 1 })).rejects.toThrow(refusal)
 })

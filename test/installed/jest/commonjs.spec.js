@@ -6,10 +6,11 @@ const { once } = require('node:events')
 const { beforeEach, afterEach, describe, expect, test } = require('@jest/globals')
 const { defineNode, ms, scenario, simulate } = require('lightcone')
 const { program } = require('lightcone/host')
-const { simulated } = require('lightcone/inline')
+const { allowRealServers, simulated } = require('lightcone/inline')
 const mailer = require('./mailer.cjs')
 
 jest.mock('./mailer.cjs')
+allowRealServers()
 
 const run = (body) => simulated({ seeds: 2, corpus: false, diagnostics: 'error' }, body)
 const delay = (time) => new Promise((resolve) => setTimeout(resolve, time))

@@ -4,12 +4,14 @@ import net, { type AddressInfo, type Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import Redis from 'ioredis'
 import knex from 'knex'
-import { simulated } from 'lightcone/inline'
+import { allowRealServers, simulated } from 'lightcone/inline'
 import pg from 'pg'
 import postgres from 'postgres'
 import { createClient } from 'redis'
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
 import { startPlainPostgres, startPlainRedis } from '../plain-servers.mjs'
+
+allowRealServers()
 
 const [redisServer, postgresServer] = await Promise.all([startPlainRedis(), startPlainPostgres()])
 afterAll(() => Promise.all([redisServer.stop(), postgresServer.stop()]))

@@ -1,0 +1,7 @@
+// Our test files share processes, so one inline test would leave every later file without real sockets
+// and threads. Unlike LIGHTCONE_REAL_SERVERS, this call does not reach the processes that tests start,
+// which therefore have the default of users.
+
+import { optOutCurrentFile } from '../src/inline/real-sockets/opted-out-files.ts'
+
+optOutCurrentFile()
