@@ -270,8 +270,8 @@ export {
   wipe,
   writeBack,
 } from './simulator/faults/fault.ts'
-// `FaultOutlook` is a fault generator's context, and a `Span` a range of times.
-export type { FaultGenerator, FaultOutlook, Span } from './simulator/faults/generator.ts'
+// `GeneratorContext` is a fault generator's context, and a `Span` a range of times.
+export type { FaultGenerator, GeneratorContext, Span } from './simulator/faults/generator.ts'
 export { type ChaosOptions, chaos } from './simulator/faults/generators/chaos.ts'
 export { type ChurnOptions, churn } from './simulator/faults/generators/churn.ts'
 export { type ClockSkewOptions, clockSkews } from './simulator/faults/generators/clock-skews.ts'

@@ -10,7 +10,7 @@
 import { appendTo, getOrCreate } from '../../simulator/data/collections.ts'
 import type { Fault, TimedFault } from '../../simulator/faults/fault.ts'
 import { FaultOrigins } from '../../simulator/faults/fault-origins.ts'
-import type { FaultGenerator, FaultOutlook, Span } from '../../simulator/faults/generator.ts'
+import type { FaultGenerator, GeneratorContext, Span } from '../../simulator/faults/generator.ts'
 import { faultLabel } from '../../simulator/faults/label.ts'
 import { listUnavoidableFaults } from '../../simulator/faults/program-faults.ts'
 import {
@@ -110,7 +110,7 @@ export class AllowedFaults {
   /** By fault kind, then by the node that the fault is aimed at. */
   private readonly templates = new Map<AimedFaultKind, Map<string, FaultTemplate[]>>()
   /** The nodes of the system under test, and the time in µs by which all faults must end. */
-  readonly context: FaultOutlook
+  readonly context: GeneratorContext
   private readonly generators: FaultGenerator[]
   readonly origins: FaultOrigins
   /** By generator, then by `getLimitsKey`. */

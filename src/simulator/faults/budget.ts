@@ -2,11 +2,7 @@ import { countBy, sum } from '../data/collections.ts'
 import type { Micros } from '../kernel/time.ts'
 import { listCutPairs, type NodePair } from '../network/partition.ts'
 import type { Fault, TimedFault } from './fault.ts'
-import {
-  type FaultGenerator,
-  type FaultOutlook as GeneratorContext,
-  sortByTime,
-} from './generator.ts'
+import { type FaultGenerator, type GeneratorContext, sortByTime } from './generator.ts'
 import { defaultGrace } from './operational-faults.ts'
 import { defaultLocation, expandOutage, type Locate, type LocationKind } from './outage.ts'
 import { getEndTime } from './recovery.ts'

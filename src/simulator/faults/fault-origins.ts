@@ -4,7 +4,7 @@ import { listNamedNodes } from '../network/partition.ts'
 import { filterByBudget } from './budget.ts'
 import { isFaultAction } from './call-fault.ts'
 import type { Fault, Place, TimedFault } from './fault.ts'
-import type { FaultGenerator, FaultOutlook } from './generator.ts'
+import type { FaultGenerator, GeneratorContext } from './generator.ts'
 import { faultLabel } from './label.ts'
 import { defaultLocation } from './outage.ts'
 import { affectsLinks, getDuration } from './traits.ts'
@@ -17,11 +17,11 @@ const sampleCount = 24
  */
 export class FaultOrigins {
   readonly generators: readonly FaultGenerator[]
-  readonly context: FaultOutlook
+  readonly context: GeneratorContext
   private readonly targets = new Map<FaultGenerator, ReadonlySet<string>>()
   private readonly downCounts = new Map<FaultGenerator, number>()
 
-  constructor(generators: readonly FaultGenerator[], context: FaultOutlook) {
+  constructor(generators: readonly FaultGenerator[], context: GeneratorContext) {
     this.generators = generators
     this.context = context
   }

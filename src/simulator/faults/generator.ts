@@ -5,7 +5,7 @@ import type { Location } from '../network/topology.ts'
 import type { Fault, TimedFault } from './fault.ts'
 
 /** The context that a fault generator receives: the nodes and the time window. */
-export interface FaultOutlook {
+export interface GeneratorContext {
   /** The nodes of the system under test, excluding clients. */
   readonly nodes: readonly string[]
   /** The clients, which a generator targets only if its `nodes` option names them. */
@@ -36,20 +36,20 @@ export interface FaultGenerator {
    * for example.
    * @defaultValue all of `kinds`
    */
-  readonly possible?: (context: FaultOutlook) => readonly string[]
+  readonly possible?: (context: GeneratorContext) => readonly string[]
   /** @throws UsageError if an option names an unknown node. */
-  readonly generate: (random: Random, context: FaultOutlook) => TimedFault[]
+  readonly generate: (random: Random, context: GeneratorContext) => TimedFault[]
   /**
    * Whether it can draw a fault of one of its `kinds` on these nodes, for whatever duration. If
    * several generators draw one kind, this decides whose budget and ranges apply.
    * @defaultValue whether it hits those nodes in a sample of its schedules
    */
-  readonly canDraw?: (fault: Fault, context: FaultOutlook) => boolean
+  readonly canDraw?: (fault: Fault, context: GeneratorContext) => boolean
   /**
    * Filters a time-ordered schedule of this generator's fault kinds so that it stays within the
    * budget, the limit on nodes down at once. Absent if there is no budget.
    */
-  readonly within?: (schedule: readonly TimedFault[], context: FaultOutlook) => TimedFault[]
+  readonly within?: (schedule: readonly TimedFault[], context: GeneratorContext) => TimedFault[]
   /**
    * The ranges in µs from which a fault's duration (`lasts`) and extra delay (`by`) are drawn.
    * Minimizing a failure keeps each value within its range, and leaves a value without a range
@@ -57,13 +57,13 @@ export interface FaultGenerator {
    */
   readonly ranges?: (
     fault: Fault,
-    context: FaultOutlook,
+    context: GeneratorContext,
   ) => { readonly lasts?: Span; readonly by?: Span; readonly every?: Micros }
 }
 
 export function listPossibleKinds(
   { kinds, possible }: FaultGenerator,
-  context: FaultOutlook,
+  context: GeneratorContext,
 ): readonly string[] {
   return possible === undefined ? kinds : possible(context)
 }

@@ -3,11 +3,7 @@ import type { Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
 import { invalid } from '../../options/messages.ts'
 import { addNode, removeNode, type TimedFault, at as timed } from '../fault.ts'
-import {
-  drawLogUniform,
-  type FaultGenerator,
-  type FaultOutlook as GeneratorContext,
-} from '../generator.ts'
+import { drawLogUniform, type FaultGenerator, type GeneratorContext } from '../generator.ts'
 import { checkFaultCount } from './fault-windows.ts'
 import { checkNodeCount, resolveTargets, type Targets, targetsShape } from './options.ts'
 

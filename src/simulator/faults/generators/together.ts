@@ -7,7 +7,7 @@ import {
   combineKinds,
   deriveSubstream,
   type FaultGenerator,
-  type FaultOutlook,
+  type GeneratorContext,
   type Span,
 } from '../generator.ts'
 import { budgetShape } from './options.ts'
@@ -30,8 +30,8 @@ export function together(
   is.list(checkGenerator)(generators, 'generators of together(…)')
   is.options<Partial<Budget>>(budgetShape)(budget, 'together()')
   const applySharedBudget = createBudgetFilter(budget, generators)
-  const origins = new WeakMap<FaultOutlook, FaultOrigins>()
-  const getOrigins = (context: FaultOutlook) =>
+  const origins = new WeakMap<GeneratorContext, FaultOrigins>()
+  const getOrigins = (context: GeneratorContext) =>
     getOrCreate(origins, context, () => new FaultOrigins(generators, context))
   return {
     name: 'together',

@@ -1,11 +1,7 @@
 import { getOrCreate } from '../../data/collections.ts'
 import { markFaultEntry } from '../../faults/early-timers.ts'
 import type { Fault, TimedFault } from '../../faults/fault.ts'
-import {
-  type FaultOutlook as FaultContext,
-  type FaultGenerator,
-  sortByTime,
-} from '../../faults/generator.ts'
+import { type FaultGenerator, type GeneratorContext, sortByTime } from '../../faults/generator.ts'
 import { validateFault } from '../../faults/validate.ts'
 import { activities, runAsActivity } from '../../kernel/activity.ts'
 import { Random } from '../../kernel/random.ts'
@@ -100,7 +96,7 @@ interface SteeringNote {
   readonly shorteningLosses: number
   readonly isComplete: boolean
   readonly isMinimal: boolean
-  /** Whether it was tested on its own plan. The notes of 0.5.0 were not. */
+  /** Whether it was tested on its own plan. Those in failures that 0.5.0 saved were not. */
   readonly isTested?: boolean
 }
 
@@ -202,7 +198,7 @@ export function drawFaults(
 /**
  * Returns the context for a scenario's fault generators. Faults must end by `healAt`, if it is set.
  */
-export function getFaultContext(scenario: Scenario): FaultContext {
+export function getFaultContext(scenario: Scenario): GeneratorContext {
   const { nodes, healAt, until } = scenario
   const servers = Object.keys(nodes).filter((id) => !nodes[id]!.definition.client)
   return {
