@@ -165,7 +165,12 @@ describe('what 0.10.0 stored', () => {
     await store({ 'lightcone: Times: time/one': unsolved, 'lightcone: Times: progress': '{"do' })
     await countDoneAt(await buildSite(command, 'site'))
     expect(await student.page.getByRole('alert').innerText()).toContain('damaged')
-    await student.open('time/one')
+    // As if the storage had had room only for the version.
+    await student.page.evaluate(
+      "localStorage.removeItem(Object.keys(localStorage).find((key) => key.includes(' answer ')))",
+    )
+    await student.reload('time/one')
+    expect(await student.readEditor()).toBe(unsolved)
     await student.type('// Newer')
     await student.reload('time/one')
     expect(await student.readEditor()).toBe('// Newer')

@@ -91,6 +91,21 @@ describe('editing', () => {
     expect(await student.readVersions()).toEqual([`x${solved}`, unsolved])
   })
 
+  test('pasting almost the same text over a selection keeps the text', async () => {
+    await student.type(unsolved)
+    await student.page.keyboard.press('ControlOrMeta+a')
+    await student.page.getByLabel('Your file').evaluate(
+      (editor, text) => {
+        const { ClipboardEvent, DataTransfer } = editor.ownerDocument.defaultView
+        const clipboardData = new DataTransfer()
+        clipboardData.setData('text/plain', text)
+        editor.dispatchEvent(new ClipboardEvent('paste', { clipboardData }))
+      },
+      unsolved.replace('3', '4'),
+    )
+    expect(await student.readVersions()).toEqual([unsolved])
+  })
+
   test('a second Ctrl+Enter shows the state of the second run', async () => {
     await student.type('for (;;) new Array(100_000).fill(0)')
     await student.page.keyboard.press('Control+Enter')

@@ -33,9 +33,13 @@ export function Editor({
         keymap.of([indentWithTab]),
         highlighting,
         EditorView.contentAttributes.of({ 'aria-label': 'Your file', tabindex: '0' }),
-        EditorView.updateListener.of(({ docChanged, state }) => {
-          if (docChanged && state.doc.toString() !== lesson.text.peek())
-            lesson.edit(state.doc.toString())
+        EditorView.updateListener.of(({ docChanged, changes, startState, state }) => {
+          if (!docChanged || state.doc.toString() === lesson.text.peek()) return
+          let replaced = ''
+          changes.iterChangedRanges((from, to) => {
+            replaced += startState.sliceDoc(from, to)
+          })
+          lesson.edit(state.doc.toString(), replaced)
         }),
       ],
     })

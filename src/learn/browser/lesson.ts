@@ -19,7 +19,8 @@ export interface Lesson {
   readonly isRunning: ReadonlySignal<boolean>
   readonly isDone: ReadonlySignal<boolean>
   readonly hintsRevealed: ReadonlySignal<number>
-  readonly edit: (newText: string) => void
+  /** `replaced` is the text that the edit removed, even if it inserted much the same. */
+  readonly edit: (newText: string, replaced: string) => void
   readonly startOver: () => void
   readonly restore: (version: string) => void
   readonly revealHint: () => void
@@ -48,12 +49,12 @@ export function createLesson(
     return isOutdated ? null : latest.value.attempt
   })
 
-  function edit(newText: string): void {
+  function edit(newText: string, replaced: string): void {
     const before = deletions?.after === text.value ? deletions.before : text.value
     const { from, to, insert } = findChange(before, newText)
     deletions = insert === '' ? { before, after: newText } : null
     batch(() => {
-      if (isWorthKeeping(before.slice(from, to), before))
+      if (isWorthKeeping(before.slice(from, to), before) || isWorthKeeping(replaced, before))
         store.storage.keepVersion(name, before, 'before-deletion')
       store.storage.setAnswer(name, newText === exercise.start ? null : newText)
     })
