@@ -28,10 +28,15 @@ export function withTypeScript<Result>(use: (ts: TypeScript) => Result): Result 
   }
 }
 
-function load(): TypeScript {
-  const path = isSource
+/** Returns the path of TypeScript's one CommonJS module. */
+export function findTypeScript(): string {
+  return isSource
     ? libraryRequire.resolve('typescript-6')
     : fileURLToPath(new URL(`../${typeScriptFile}`, import.meta.url))
+}
+
+function load(): TypeScript {
+  const path = findTypeScript()
   const code = `(function (module, require, __filename, __dirname) {${readFileSync(path, 'utf8')}\n})`
   const codeCacheName = getCodeCacheName()
   const script = new Script(code, { filename: path, cachedData: readCacheFile(codeCacheName) })

@@ -91,7 +91,7 @@ test('a course opens from disk and grades answers in the page', async () => {
   expect(await submitAnswer('export const takes: number = 3')).toContain('takes is not 3')
   expect(await page.getByText('round trip').count()).toBe(0)
   expect(await submitAnswer('export const takes = ')).toContain(
-    'Unexpected token (line 1, column 22)',
+    'Expression expected (line 1, column 21)',
   )
   expect(await submitAnswer("import 'node:fs'")).toContain(
     "an answer imports 'lightcone', and nothing else",

@@ -2,7 +2,7 @@
 // that students wrote in those files must still pass.
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { ENTRY_FILE } from '../../src/learn/grading/exercise-folder.ts'
+import { ENTRY_FILE } from '../../src/learn/answers/answer-expression.ts'
 import { exercises, useGrader } from '../course/exercise-suite.ts'
 
 const grader = useGrader()

@@ -101,7 +101,7 @@ describe('the package', () => {
 
   describe('has the licence notices of bundled code', () => {
     const preact = ['preact', '@preact/signals', '@preact/signals-core']
-    const editor = ['codemirror', 'comlink', 'marked', 'sucrase', '@typescript/vfs', ...preact]
+    const editor = ['codemirror', 'comlink', 'marked', '@typescript/vfs', ...preact]
     const lightcone = (...args: string[]) =>
       consumer.run(process.execPath, join(installed, manifest.bin.lightcone), ...args)
 

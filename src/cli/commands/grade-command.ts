@@ -2,12 +2,13 @@ import { writeFileAtomically } from '../../corpus/atomic-write.ts'
 import type { ShownRun } from '../../learn/exercises/exercise.ts'
 import { shippedCourse } from '../../learn/grading/bundled-course.ts'
 import { findCopiedSolutions } from '../../learn/grading/copied-solution.ts'
-import { readCourse, selectExercises } from '../../learn/grading/course-folder.ts'
+import { readCourse, SITE_SELECTION, selectExercises } from '../../learn/grading/course-folder.ts'
 import type { ExerciseFolder } from '../../learn/grading/exercise-folder.ts'
 import { type GradedAnswer, listGrades } from '../../learn/grading/gradebook.ts'
 import { type GradeOptions, Grader, type LabParts } from '../../learn/grading/grader.ts'
 import { SandboxPool } from '../../learn/grading/sandbox-pool.ts'
 import { readSubmissions, type Submission } from '../../learn/grading/submissions.ts'
+import { fromKeys } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { createInterruptSignal, type ExitCode, exitCodes } from '../exit-codes.ts'
 import { parseJobs } from '../options/jobs.ts'
@@ -45,6 +46,8 @@ interface GradeAllOptions extends GradeOptions {
 const UNFINISHED_MESSAGE =
   'Grading was stopped before it finished, perhaps by a limit on time or memory, so this score may be too low. Tell your teacher.'
 
+const LABS_NOTE = `The total includes the labs, which the course's site omits. To count only what the site offers, add --only ${SITE_SELECTION}.`
+
 /**
  * `lightcone grade`: grades one student's answers to the course's exercises, or a class with one
  * folder per student.
@@ -73,12 +76,13 @@ export async function gradeCommand(
     const submission = submissions[0]!
     const { items } = listGrades(submission, parts, answers)
     // Without the warning of a copy, which would tell the student when it is disguised well enough.
-    const warnings = submission.warnings.map((warning) => `Warning: ${warning}`)
-    const messages = isFinished ? warnings : [UNFINISHED_MESSAGE, ...warnings]
+    const shown = submission.warnings.map((warning) => `Warning: ${warning}`)
+    const messages = isFinished ? shown : [UNFINISHED_MESSAGE, ...shown]
     writeGrades(gradescope, formatGradesForGradescope(items, messages))
   }
   updateGradescope([])
   let graded: GradedAnswer[]
+  const warnings: string[] = []
   try {
     progressLine.showIfSlow(() => 'loading the exercises')
     for (const exercise of exercises) parts.set(exercise, await grader.getParts(exercise))
@@ -91,6 +95,9 @@ export async function gradeCommand(
     })
     progressLine.showIfSlow(() => 'checking that the solutions pass where no answer did')
     await checkJudges(graded, grader, { salt, signal, effort: 0 })
+    for (const submission of signal.aborted ? [] : submissions)
+      for (const warning of [...submission.warnings, ...(await listCopies(submission, grader))])
+        warnings.push(`${submission.student}: ${warning}`)
   } finally {
     progressLine.clear()
     await sandboxes.end()
@@ -102,14 +109,14 @@ export async function gradeCommand(
   if (signal.aborted) return exitCodes.interrupted
   const students = submissions.map((submission) => listGrades(submission, parts, graded))
   if (!options.json) console.log(`\n${formatStudentTable(students)}`)
+  if (!options.json && options.only === undefined && lacksLabs(submissions, exercises))
+    console.log(`\n${LABS_NOTE}`)
   if (csv !== undefined) writeGrades(csv, formatGradesAsCsv(students))
   if (junit !== undefined) writeGrades(junit, formatGradesAsJunit(students, Date.now() - startTime))
   updateGradescope(graded, { isFinished: true })
   for (const name of strayFiles)
     console.error(`Warning: ${name} is not graded: it is neither a folder nor a zip file.`)
-  for (const submission of submissions)
-    for (const warning of listWarnings(submission))
-      console.error(`Warning: ${submission.student}: ${warning}`)
+  for (const warning of warnings) console.error(`Warning: ${warning}`)
   const isPassed = graded.length > 0 && graded.every(({ attempt }) => attempt.verdict.passed)
   return isPassed ? exitCodes.ok : exitCodes.violated
 }
@@ -185,11 +192,33 @@ async function checkJudges(
   }
 }
 
-function listWarnings({ answers, warnings }: Submission): string[] {
-  const copies = [...answers].flatMap(([exercise, files]) =>
-    exercise.isLab && !(files instanceof Error) ? findCopiedSolutions(exercise, files) : [],
+async function listCopies({ answers }: Submission, grader: Grader): Promise<string[]> {
+  const copies: string[] = []
+  for (const [exercise, files] of answers) {
+    if (!exercise.isLab || files instanceof Error) continue
+    // The search parses in this process, so it gets only files that are within the compiler's limits.
+    const answer = await grader.compile(exercise, files)
+    if (answer instanceof Error) continue
+    copies.push(
+      ...findCopiedSolutions(
+        exercise,
+        fromKeys(answer.paths, (path) => files[path]!),
+      ),
+    )
+  }
+  return copies
+}
+
+/** Whether someone answered no lab, as on a site, although labs count. */
+function lacksLabs(
+  submissions: readonly Submission[],
+  exercises: readonly ExerciseFolder[],
+): boolean {
+  const hasLab = (list: Iterable<ExerciseFolder>) => [...list].some(({ isLab }) => isLab)
+  return (
+    hasLab(exercises) &&
+    submissions.some(({ answers }) => answers.size > 0 && !hasLab(answers.keys()))
   )
-  return [...warnings, ...copies]
 }
 
 /** @throws UsageError before any grading, if its results could not be written. */

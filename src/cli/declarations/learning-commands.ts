@@ -71,7 +71,10 @@ export function addLearningCommands(program: Command): void {
     .option('--salt <secret>', 'derive secret seeds instead of using the public ones')
     .option('--course <folder>', 'use this course instead of the built-in one')
     .option('--jobs <processes>', 'answers to grade in parallel (default: one per core)')
-    .option('--only <exercises>', 'grade only these exercises and labs, separated by commas')
+    .option(
+      '--only <exercises>',
+      'grade only these exercises and labs, separated by commas; site is all but the labs',
+    )
     .option('--allow-external', 'run answers to labs in other languages, without a sandbox')
     .option('--json', 'print one JSON object per answer')
     .option('--csv <file>', 'write the points as CSV, one row per student')

@@ -1,11 +1,13 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { withTypeScript } from '../../compiler/typescript.ts'
 import { formatPath } from '../../corpus/project.ts'
 import { EXTERNAL_MODULE } from '../../learn/answers/answer-expression.ts'
+import { compileAnswer } from '../../learn/answers/compile-answer.ts'
 import type { ShownRun } from '../../learn/exercises/exercise.ts'
-import { compileAnswer } from '../../learn/grading/answer-compiler.ts'
 import type { AnswerFiles, ExerciseFolder } from '../../learn/grading/exercise-folder.ts'
+import { createCompileRequest } from '../../learn/grading/grader.ts'
 import type { Workspace } from '../../learn/grading/workspace.ts'
 import { resolveLibraryModule } from '../../runner/package-paths.ts'
 import { openInBrowser } from './browser.ts'
@@ -41,8 +43,10 @@ export async function writeAttemptReport(
   const path = join(folder, 'scenario.ts')
   const toImportPath = (file: string) => JSON.stringify(formatPath(file, folder))
   // The nodes are isolated as in the grader. Otherwise they would share module variables, and the
-  // run could differ. The grader has already checked the imports.
-  const { expression, libraries } = await compileAnswer(files)
+  // run could differ. The grader has already compiled the files and checked the imports.
+  const { expression, libraries } = withTypeScript((ts) =>
+    compileAnswer(ts, createCompileRequest(exercise, files)),
+  )
   const { name, isLab, judgePath } = exercise
   const runsPrograms = libraries.includes(EXTERNAL_MODULE)
   writeFileSync(
@@ -50,11 +54,12 @@ export async function writeAttemptReport(
     [
       `import exercise from ${toImportPath(judgePath)}`,
       `import { isolateNodes } from ${toImportPath(resolveLibraryModule('learn/answers/isolate-nodes'))}`,
+      `import { linkModules } from ${toImportPath(resolveLibraryModule('learn/answers/link-modules'))}`,
       ...libraries.map((id, index) => `import * as library${index} from '${id}'`),
       `const libraries = { ${libraries.map((id, index) => `'${id}': library${index}`).join(', ')} }`,
       ...(runsPrograms ? redirectPrograms(dirname(workspace.getFilePath(exercise))) : []),
-      `const run = ${expression}`,
-      'const evaluate = (exports = {}) => (run(exports, (id) => libraries[id], () => {}, {}, {}), exports)',
+      `const listModules = ${expression}`,
+      'const evaluate = () => linkModules(listModules(() => {}, {}, {}), (id) => libraries[id])',
       `const answer = isolateNodes(evaluate, ${JSON.stringify({ isLab, runsPrograms })})`,
       `export default exercise.worlds(answer)[${JSON.stringify(world)}]`,
       '',

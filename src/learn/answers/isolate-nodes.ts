@@ -17,7 +17,7 @@ import { linkToHandler, unwrapHandler } from '../../simulator/node/parts/compose
 import { callExport } from '../exercises/answer-errors.ts'
 import { answerOutput } from '../exercises/answer-output.ts'
 import type { Answer } from '../exercises/exercise.ts'
-import type { AnswerRules } from './answer-expression.ts'
+import type { AnswerRules } from '../exercises/judge.ts'
 
 type Rules = Pick<AnswerRules, 'isLab' | 'runsPrograms'>
 type NodeContext = Parameters<NonNullable<NodeDefinition['boot']>>[1]

@@ -2,20 +2,20 @@ import { getOrCreate } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { throwSlot } from '../exercises/answer-errors.ts'
 import type { Answer } from '../exercises/exercise.ts'
-import { type AnswerRules, EXTERNAL_MODULE } from './answer-expression.ts'
+import type { AnswerRules } from '../exercises/judge.ts'
+import { describeForbiddenImport, EXTERNAL_MODULE } from './answer-expression.ts'
 import { isolateNodes, type Owner } from './isolate-nodes.ts'
+import { type CompiledModule, linkModules } from './link-modules.ts'
 
 type Exports = Record<string, unknown>
 
-/** A student's compiled files. Each call evaluates them again, and fills `exports`. */
+/** A student's compiled files. Each call returns them for one instance of the answer. */
 export type AnswerModule = (
-  exports: Exports,
-  importLibrary: (specifier: string) => Exports,
   countStep: () => void,
   throwSlot: { value: unknown },
   globals: object,
   crypto: object,
-) => void
+) => readonly CompiledModule[]
 
 /** The modules that are loaded in a sandbox. */
 export interface Libraries {
@@ -52,10 +52,8 @@ export function loadAnswer(
     )
   }
   const evaluate = (owner: Owner) => {
-    const exports = {}
     const crypto = { randomUUID: () => drawUuid(owner) }
-    module(exports, importLibrary, countStep, throwSlot, { crypto }, crypto)
-    return exports
+    return linkModules(module(countStep, throwSlot, { crypto }, crypto), importLibrary)
   }
   return isolateNodes(evaluate, rules)
 }
@@ -72,10 +70,6 @@ function drawUuid({ ctx }: Owner): string {
   return 'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.replace(/[xy]/g, (digit) =>
     (digit === 'x' ? ctx.random.int(0, 15) : ctx.random.int(8, 11)).toString(16),
   )
-}
-
-export function describeForbiddenImport(specifier: string): string {
-  return `It imports '${specifier}': an answer imports 'lightcone', and nothing else.`
 }
 
 /** Returns a copy of an entry point in which reading a forbidden export throws. */

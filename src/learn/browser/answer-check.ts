@@ -3,7 +3,6 @@ import { getExerciseChunkName, type SiteExercise } from '../exercises/site-parts
 import type { Attempt } from './attempt.ts'
 import { AttemptRunner } from './attempt-runner.ts'
 import { loadChunk } from './chunk-loader.ts'
-import { addLocations } from './located-answer.ts'
 import type { AnswerStore } from './storage/answer-store.ts'
 
 /** Grades a text as the answer to an exercise. */
@@ -14,7 +13,7 @@ export function checkAnswer(
   text: string,
 ): Promise<Attempt> {
   const file = `${name.split('/').at(-1)}.ts`
-  return runner.run({ judge: exercise.judge, answer: addLocations(text, file), file })
+  return runner.run({ judge: exercise.judge, answer: text, file })
 }
 
 /** Grades each answer that needs a check, one at a time, beside the student's own attempts. */

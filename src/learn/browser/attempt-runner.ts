@@ -1,60 +1,60 @@
-import { type Attempt, type AttemptRequest, createFailedAttempt } from './attempt.ts'
+import { type Attempt, type AttemptRequest, createFailedAttempt, type Runtime } from './attempt.ts'
 import AttemptWorker from './attempt-worker.ts?worker&inline'
 import { loadChunk } from './chunk-loader.ts'
+import { markRunning, takeCrash } from './crash-marker.ts'
 
-/** Wall-clock time limit of an attempt. */
-const timeoutMs = 20_000
+const CRASHED =
+  'It ended this page, probably because it needed too much memory: is there an infinite loop?'
 
 /**
- * Runs each attempt (one grading of a student's answer) in a fresh worker, so that an infinite loop
- * can be terminated.
+ * Runs each attempt (one grading of a student's answer) in a fresh worker, which the student can
+ * stop. No clock does: the budget of steps ends an infinite loop.
  */
 export class AttemptRunner {
-  /** Started ahead of time, so that the engine is loaded before the next attempt. */
-  private nextWorker = this.startWorker()
+  /** Started after an attempt, so that the runtime is loaded before the next. */
+  private nextWorker: Promise<Worker> | null = null
   /** Aborts the running attempt. */
   stop: () => void = () => {}
 
   async run(request: AttemptRequest): Promise<Attempt> {
     this.stop()
-    const worker = await this.nextWorker
-    this.nextWorker = this.startWorker()
-    return new Promise((resolve) => {
-      const finish = (attempt: Attempt) => {
-        clearTimeout(timeout)
-        worker.terminate()
-        resolve(attempt)
-      }
-      const finishLater = (attempt: Attempt) => setTimeout(() => finish(attempt), timeoutMs)
-      let timeout = finishLater(
-        createFailedAttempt(`Timed out after ${timeoutMs / 1000} s. Is there an infinite loop?`),
+    if (takeCrash(request)) return createFailedAttempt(CRASHED)
+    const starting = this.nextWorker ?? startWorker()
+    this.nextWorker = null
+    const finishing = new Promise<Attempt>((resolve) => {
+      const fail = (found: string) => resolve(createFailedAttempt(found))
+      this.stop = () => fail('It was stopped.')
+      starting.then(
+        (worker) => {
+          worker.onmessage = ({ data }: MessageEvent<Attempt>) => resolve(data)
+          worker.onerror = (event) => {
+            event.preventDefault()
+            fail(event.message || 'It ended without a result; it may have run out of memory.')
+          }
+          worker.postMessage(request)
+        },
+        ({ message }: Error) => fail(message),
       )
-      this.stop = () => finish(createFailedAttempt('It was stopped.'))
-      worker.onmessage = ({ data }: MessageEvent<Attempt>) => {
-        clearTimeout(timeout)
-        // On a slow device, the search for an answer's harm must not cost it its feedback.
-        if (data.isProvisional) timeout = finishLater(data)
-        else finish(data)
-      }
-      worker.onerror = (event) => {
-        event.preventDefault()
-        finish(createFailedAttempt(describeWorkerError(event, request.file)))
-      }
-      worker.postMessage(request)
     })
-  }
-
-  private async startWorker(): Promise<Worker> {
-    // The bundled source of lightcone itself.
-    const engine = await loadChunk<string>('engine')
-    const worker = new AttemptWorker()
-    worker.postMessage(engine)
-    return worker
+    const attempt = await markRunning(request, finishing)
+    starting.then(
+      (worker) => {
+        worker.terminate()
+        this.nextWorker ??= startWorker()
+      },
+      // The attempt has reported it, and the next one loads the chunks again.
+      () => {},
+    )
+    return attempt
   }
 }
 
-function describeWorkerError({ message, lineno }: ErrorEvent, file: string): string {
-  const syntaxError = /SyntaxError: (?:Failed to execute .*?: )?(.*)/.exec(message ?? '')?.[1]
-  if (syntaxError !== undefined) return `${file}: ${syntaxError} (line ${lineno})`
-  return message || 'The worker exited without a result; it may have run out of memory.'
+async function startWorker(): Promise<Worker> {
+  const [engine, rest] = await Promise.all([
+    loadChunk<string>('engine'),
+    loadChunk<Omit<Runtime, 'engine'>>('compiler'),
+  ])
+  const worker = new AttemptWorker()
+  worker.postMessage({ ...rest, engine } satisfies Runtime)
+  return worker
 }

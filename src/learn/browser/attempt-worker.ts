@@ -1,44 +1,68 @@
-// The Web Worker that grades a student's answer to a course exercise.
+// The Web Worker that compiles and grades a student's answer to a course exercise. It stands in for
+// the sandbox of `grade`, and has no rules of its own.
 
-import { transform } from 'sucrase'
-import { createModuleExpression } from '../answers/answer-expression.ts'
-import { nameAnswerScript } from '../exercises/answer-locations.ts'
-import type { Attempt as Result } from '../exercises/exercise.ts'
-import { type Attempt, type AttemptRequest, createFailedAttempt } from './attempt.ts'
+import type ts from 'typescript-6'
+import {
+  ENTRY_FILE,
+  EXTERNAL_MODULE,
+  ONLY_LABS_RUN_PROGRAMS,
+} from '../answers/answer-expression.ts'
+import {
+  createAnswerScript,
+  createGradingScript,
+  describeEarlyError,
+  parseResult,
+} from '../answers/attempt-scripts.ts'
+import { keepOnlyBuiltIns } from '../answers/built-ins.ts'
+import { type CompiledAnswer, compileAnswer } from '../answers/compile-answer.ts'
+import { type Attempt, type AttemptRequest, createFailedAttempt, type Runtime } from './attempt.ts'
 import { runScript } from './run-script.ts'
 
 declare global {
-  /** Grades a compiled answer. Set by the exercise's grader script. */
-  var gradeAnswer: (answer: unknown, onProvisional: (result: Result) => void) => Result
-  /** The compiled answer. Set by its script. */
-  var answer: unknown
+  var lightconeTypeScript: typeof ts
+  var lightconeResult: string
 }
 
-// The first message is the engine bundle, sent ahead of time; the second is the attempt.
-addEventListener('message', ({ data }: MessageEvent<string | AttemptRequest>) => {
-  if (typeof data === 'string') runScript(data)
-  else postMessage(runAttempt(data))
+const post: (attempt: Attempt) => void = postMessage.bind(globalThis)
+let runtime: Runtime
+let compiled: CompiledAnswer | undefined
+
+// The first message is the runtime, sent ahead of time; the second is the attempt.
+addEventListener('message', ({ data }: MessageEvent<Runtime | AttemptRequest>) => {
+  if ('answer' in data) return post(runAttempt(data))
+  runtime = data
+  keepOnlyBuiltIns(runtime.builtIns)
+  runScript(runtime.typeScript)
+  runScript(runtime.engine)
 })
 
-function runAttempt({ judge: graderScript, answer, file }: AttemptRequest): Attempt {
-  let script: string
+// The browser gives the line of a script's syntax error only to this event.
+addEventListener('error', (event) => {
+  const message = /SyntaxError: (?:Failed to execute .*?: )?(.*)/.exec(event.message)?.[1]
+  if (message === undefined || compiled === undefined) return
+  event.preventDefault()
+  post(createFailedAttempt(describeEarlyError(message, event.lineno, compiled)))
+})
+
+function runAttempt({ judge, answer, file }: AttemptRequest): Attempt {
+  const typeScript = lightconeTypeScript
+  Reflect.deleteProperty(globalThis, 'lightconeTypeScript')
   try {
-    const { code } = transform(answer, {
-      transforms: ['typescript', 'imports'],
-      disableESTransforms: true,
+    compiled = compileAnswer(typeScript, {
+      files: { [ENTRY_FILE]: answer },
+      entryName: file,
+      isLab: false,
+      entryPoints: runtime.entryPoints,
     })
-    // The script sets the global `answer` to an `AnswerModule`. It keeps the answer's lines.
-    script = nameAnswerScript(`globalThis.answer = ${createModuleExpression(code)}`, file)
   } catch (error) {
-    // Formats a parser error as `Unexpected token (line 3, column 5)`.
-    const message = (error as Error).message.replace(/ ?\((\d+):(\d+)\)$/, ' (line $1, column $2)')
-    return createFailedAttempt(`${file}: ${message}`)
+    return createFailedAttempt((error as Error).message)
   }
-  runScript(graderScript)
-  // The parser above misses some errors, such as a second declaration of a name. The browser gives
-  // their line only to the worker's `onerror`.
+  if (compiled.libraries.includes(EXTERNAL_MODULE))
+    return createFailedAttempt(ONLY_LABS_RUN_PROGRAMS)
+  const script = createAnswerScript(compiled)
   runScript(script)
-  const postProvisional = (result: Result) =>
-    postMessage({ ...result, script, isProvisional: true } satisfies Attempt)
-  return { ...gradeAnswer(globalThis.answer, postProvisional), script }
+  runScript(createGradingScript(judge))
+  const result = parseResult(lightconeResult, compiled)
+  if ('judgeError' in result) return createFailedAttempt(`The judge failed: ${result.judgeError}`)
+  return { ...result, script }
 }

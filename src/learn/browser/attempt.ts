@@ -1,18 +1,28 @@
+import type { BuiltIns } from '../answers/built-ins.ts'
 import type { Attempt as Result } from '../exercises/exercise.ts'
+import type { Judge } from '../exercises/judge.ts'
 
 /** The result of grading a student's answer once. */
 export interface Attempt extends Result {
   /** The compiled answer; `null` if it has a syntax error. */
   readonly script: string | null
-  /** Set if the same grade will follow with better feedback. */
-  readonly isProvisional?: true
 }
 
-/** Input of an attempt: the grader script (`judge`) and the answer's source. */
+/** What a worker loads before an attempt. All but `engine` is the chunk `compiler`. */
+export interface Runtime {
+  /** The script of lightcone itself. */
+  readonly engine: string
+  /** A script that sets the global `lightconeTypeScript`. */
+  readonly typeScript: string
+  readonly builtIns: BuiltIns
+  readonly entryPoints: readonly string[]
+}
+
 export interface AttemptRequest {
-  readonly judge: string
+  readonly judge: Judge
+  /** The answer's source. */
   readonly answer: string
-  /** The name of the answer's file in stack traces. */
+  /** The name of the answer's file in feedback. */
   readonly file: string
 }
 

@@ -1,7 +1,9 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
+import { nameGraderScript } from '../exercises/answer-locations.ts'
 import type { ShownRun } from '../exercises/exercise.ts'
+import type { Judge } from '../exercises/judge.ts'
 import type { SiteContents, SiteViewer } from '../exercises/site-parts.ts'
 import { loadChunk } from './chunk-loader.ts'
 
@@ -56,8 +58,8 @@ export function RunDialog({
 /** Everything needed to reproduce a run. */
 interface RunPageInput {
   readonly run: ShownRun
-  /** The grader script; `answer` is the compiled answer. */
-  readonly judge: string
+  readonly judge: Judge
+  /** The script of the compiled answer. */
   readonly answer: string
   /** The run's display name. */
   readonly scenario: string
@@ -85,7 +87,8 @@ async function createRunPage(
   }
   const { world, property, plan } = run
   const rerunScript = [
-    `lightconeLive = lightconeGrader.liveScenario(buildScenarios(answer)[${JSON.stringify(world)}], ${JSON.stringify(property)})`,
+    `lightconeScenarios = ${judge.code}.worlds(lightconeGrader.loadAnswer(lightconeAnswer, ${JSON.stringify(judge.rules)}))`,
+    `lightconeLive = lightconeGrader.liveScenario(lightconeScenarios[${JSON.stringify(world)}], ${JSON.stringify(property)})`,
     `lightconeRecording = lightconeLive.record(${JSON.stringify(plan)})`,
   ].join('\n')
   // The blob page inherits this page's Content Security Policy.
@@ -115,7 +118,10 @@ async function createRunPage(
      * loaded only for runs that have a node of one of these kinds.
      */
     scripts: [
-      ...[engine, judge, answer, rerunScript].map((text) => ({ type: 'text/javascript', text })),
+      ...[engine, answer, nameGraderScript(rerunScript, 'judge')].map((text) => ({
+        type: 'text/javascript',
+        text,
+      })),
       ...viewer.views.map(({ kinds, script: text }) => ({ type: 'text/javascript', text, kinds })),
       { type: 'module', text: viewer.script },
     ],

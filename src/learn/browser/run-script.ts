@@ -1,6 +1,10 @@
 /** Available in workers only. */
 declare function importScripts(...urls: readonly string[]): void
 
+// The worker that grades answers removes these globals.
+const { Blob, URL } = globalThis
+const importScript = importScripts.bind(globalThis)
+
 /**
  * Runs a script in a worker without `eval`, which the Content Security Policy forbids. On a `file:`
  * page, a worker can load only blobs that it created itself.
@@ -8,7 +12,7 @@ declare function importScripts(...urls: readonly string[]): void
 export function runScript(text: string): void {
   const url = URL.createObjectURL(new Blob([text], { type: 'text/javascript' }))
   try {
-    importScripts(url)
+    importScript(url)
   } finally {
     URL.revokeObjectURL(url)
   }

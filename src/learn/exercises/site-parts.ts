@@ -1,5 +1,7 @@
 /** Types of the chunks that make up a course site. The page loads them on demand. */
 
+import type { Judge } from './judge.ts'
+
 /** What a browser recognizes a site by, besides its address. */
 export interface SiteIdentity {
   readonly title: string
@@ -78,11 +80,7 @@ export interface SiteExercise {
   readonly taskLine: number
   /** Empty in a student copy. */
   readonly solution: string
-  /**
-   * The grader: a script that defines two global functions of a student's answer. `gradeAnswer`
-   * returns the verdict, and `buildScenarios` builds the exercise's scenarios, by name.
-   */
-  readonly judge: string
+  readonly judge: Judge
 }
 
 export function getExerciseChunkName(exercise: string): string {

@@ -104,9 +104,17 @@ export function listReading({ topics }: CourseFolder, exercise: ExerciseFolder):
   return topics.slice(first, last + 1).flatMap(({ chapter }) => chapter ?? [])
 }
 
+/** Among the names of exercises, it stands for all but the labs, unless an exercise has this name. */
+export const SITE_SELECTION = 'site'
+
 /** Returns the exercises in a list of names with commas, or all, in course order. */
 export function selectExercises(course: CourseFolder, names: string | undefined): ExerciseFolder[] {
-  const selected = names?.split(',').map((name) => findExercise(course, name.trim()))
+  const isTaken = course.exercises.some(({ name }) => name.split('/').at(-1) === SITE_SELECTION)
+  const select = (name: string) =>
+    name === SITE_SELECTION && !isTaken
+      ? course.exercises.filter(({ isLab }) => !isLab)
+      : findExercise(course, name)
+  const selected = names?.split(',').flatMap((name) => select(name.trim()))
   return course.exercises.filter((exercise) => selected?.includes(exercise) ?? true)
 }
 

@@ -2,13 +2,8 @@ import { Instrumenter, MUTANT_SWITCH_NAME } from '../../runner/mutation/instrume
 import { REMOVED } from '../../runner/mutation/mutation-operators.ts'
 import { shorten } from '../../simulator/data/format.ts'
 import { scriptPropertyName } from '../../simulator/simulation/reactions/script.ts'
-import {
-  type AnswerFiles,
-  ENTRY_FILE,
-  type ExerciseFolder,
-  type SampleAnswer,
-  type WrongAnswer,
-} from './exercise-folder.ts'
+import { ENTRY_FILE } from '../answers/answer-expression.ts'
+import type { AnswerFiles, ExerciseFolder, SampleAnswer, WrongAnswer } from './exercise-folder.ts'
 import type { GradeOptions, Grader } from './grader.ts'
 import { isInRegion } from './regions.ts'
 

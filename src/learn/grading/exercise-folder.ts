@@ -4,7 +4,9 @@ import { formatPath, isFolder } from '../../corpus/project.ts'
 import { readTextFile } from '../../corpus/text-file.ts'
 import { mapValues } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import type { AnswerRules } from '../answers/answer-expression.ts'
+import { ENTRY_FILE } from '../answers/answer-expression.ts'
+import { FILE_BYTES_MAX, OVERSIZED_TEXT } from '../answers/answer-limits.ts'
+import type { AnswerRules } from '../exercises/judge.ts'
 import {
   type ExerciseText,
   parseExerciseText,
@@ -16,25 +18,23 @@ import { hasRegion, replaceRegions, stripRegionMarkers } from './regions.ts'
 /** The source files of an answer, by relative path. An exercise's answer has only the entry. */
 export type AnswerFiles = Readonly<Record<string, string>>
 
-/** The file that has an answer's exports. */
-export const ENTRY_FILE = 'index.ts'
-
 /** Returns where a student's folder has the file with an answer's exports. */
 export function getAnswerPath({ name, isLab }: Pick<ExerciseFolder, 'name' | 'isLab'>): string {
   return isLab ? `${name}/${ENTRY_FILE}` : `${name}.ts`
 }
 
-export const MAX_FILE_BYTES = 1_000_000
+export const MAX_FILE_BYTES = FILE_BYTES_MAX
 
 /**
  * Reads a source file with Unix line ends. Returns `null` for anything but a regular file: a link
- * in a submission could point to the teacher's solution.
- * @throws Error if the file is too large or unreadable.
+ * in a submission could point to the teacher's solution. A file that is too large has
+ * `OVERSIZED_TEXT`.
+ * @throws Error if the file is unreadable.
  */
 export function readSourceFile(path: string): string | null {
   const stats = lstatSync(path, { throwIfNoEntry: false })
   if (stats?.isFile() !== true) return null
-  if (stats.size > MAX_FILE_BYTES) throw new UsageError(`${path} is larger than 1 MB.`)
+  if (stats.size > FILE_BYTES_MAX) return OVERSIZED_TEXT
   return readTextFile(path).replaceAll('\r\n', '\n')
 }
 
@@ -157,6 +157,8 @@ function readLabAnswers(folder: string, read: (file: string) => string): Answers
   const readFiles = (path: string) => {
     const files = readSourceFolder(join(folder, path))
     if (files === null) throw new Error(`${path} has no ${ENTRY_FILE}`)
+    if (Object.values(files).includes(OVERSIZED_TEXT))
+      throw new Error(`${path} has a file that is larger than 1 MB`)
     return files
   }
   const start = readFiles('starter')

@@ -1,23 +1,29 @@
 import { hash } from 'node:crypto'
 import { posix } from 'node:path'
 import { isFolder } from '../../corpus/project.ts'
+import { browserModules } from '../../runner/package-paths.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { externalEventCost } from '../../simulator/simulation/scenario/event-cost.ts'
-import { EXTERNAL_MODULE } from '../answers/answer-expression.ts'
+import {
+  ENTRY_FILE,
+  EXTERNAL_MODULE,
+  ONLY_LABS_RUN_PROGRAMS,
+} from '../answers/answer-expression.ts'
+import {
+  createAnswerScript,
+  createGradingScript,
+  describeEarlyError,
+  parseResult,
+} from '../answers/attempt-scripts.ts'
+import type { CompiledAnswer, CompileRequest } from '../answers/compile-answer.ts'
 import { describeError } from '../exercises/answer-errors.ts'
-import type { Attempt, Exercise, Grading, Verdict } from '../exercises/exercise.ts'
+import type { Attempt, Exercise, Grading } from '../exercises/exercise.ts'
 import { createFailure } from '../exercises/failing-run.ts'
 import { combineParts } from '../exercises/lab.ts'
-import { type CompiledAnswer, compileAnswer, parseWithLocations } from './answer-compiler.ts'
-import {
-  type AnswerFiles,
-  ENTRY_FILE,
-  type ExerciseFolder,
-  getAnswerPath,
-} from './exercise-folder.ts'
-import { GraderError } from './sandbox.ts'
-import { bundleJudge, createAttemptScripts } from './sandbox-bundles.ts'
+import { type AnswerFiles, type ExerciseFolder, getAnswerPath } from './exercise-folder.ts'
+import { GraderError, ScriptSyntaxError } from './sandbox.ts'
+import { bundleJudge } from './sandbox-bundles.ts'
 import type { SandboxPool } from './sandbox-pool.ts'
 
 export type LabParts = NonNullable<Exercise['parts']>
@@ -75,9 +81,8 @@ export class Grader {
     const judge = await this.getJudge(exercise)
     const parts = await this.getParts(exercise, part)
     const { imports, isLab } = exercise
-    const entryName = posix.basename(getAnswerPath(exercise))
-    const answer =
-      files instanceof Error ? files : await compileAnswer(files, entryName).catch(toError)
+    const start = exercise.start[ENTRY_FILE]!
+    const answer = files instanceof Error ? files : await this.compile(exercise, files)
     const runsPrograms = !(answer instanceof Error) && answer.libraries.includes(EXTERNAL_MODULE)
     const effort = runsPrograms ? Math.ceil(budget / externalEventCost) : budget
     const rules = { imports, isLab, runsPrograms }
@@ -85,17 +90,21 @@ export class Grader {
       try {
         if (answer instanceof Error) throw answer
         const folder = runsPrograms ? checkProgramFolder(exercise, programFolder) : undefined
-        const scripts = createAttemptScripts(judge, answer.expression, rules, grading)
+        const scripts = [
+          createAnswerScript(answer),
+          createGradingScript({ code: judge, rules, grading, start }),
+        ]
         const cpuSecondsMax = isLab ? CPU_SECONDS_MAX.labPart : CPU_SECONDS_MAX.exercise
-        const result: Attempt & { graderError?: string } = parseWithLocations(
-          await this.sandboxes.run(scripts, cpuSecondsMax, signal, folder),
-          answer,
-        )
-        if (result.graderError !== undefined)
-          throw new GraderError(`The judge of ${exercise.name} failed: ${result.graderError}`)
-        const missing = findMissingExport(exercise, answer, result.verdict)
-        if (missing === undefined) return result
-        return { ...result, verdict: createFailure(`It does not export '${missing}'.`) }
+        const json = await this.sandboxes
+          .run(scripts, cpuSecondsMax, signal, folder)
+          .catch((error) => {
+            if (!(error instanceof ScriptSyntaxError)) throw error
+            throw new Error(describeEarlyError(error.message, error.line, answer))
+          })
+        const result = parseResult(json, answer)
+        if ('judgeError' in result)
+          throw new GraderError(`The judge of ${exercise.name} failed: ${result.judgeError}`)
+        return result
       } catch (error) {
         if (error instanceof GraderError && !signal?.aborted) throw error
         return { verdict: createFailure(describeError(error)), printed: [] }
@@ -116,6 +125,11 @@ export class Grader {
     )
     const { printed } = attempts.find(({ verdict }) => !verdict.passed) ?? attempts[0]!
     return { verdict, printed }
+  }
+
+  /** Returns the compiled answer, or why there is none. */
+  compile(exercise: ExerciseFolder, files: AnswerFiles): Promise<CompiledAnswer | Error> {
+    return this.sandboxes.compiler.compile(createCompileRequest(exercise, files)).catch(toError)
   }
 
   /**
@@ -151,24 +165,18 @@ export class Grader {
   }
 }
 
+export function createCompileRequest(exercise: ExerciseFolder, files: AnswerFiles): CompileRequest {
+  const entryName = posix.basename(getAnswerPath(exercise))
+  return { files, entryName, isLab: exercise.isLab, entryPoints: Object.keys(browserModules) }
+}
+
 /** @throws Error unless the answer may run a program. */
 function checkProgramFolder({ isLab }: ExerciseFolder, folder: string | undefined): string {
-  if (!isLab) throw new Error(`It imports '${EXTERNAL_MODULE}', which only a lab's answer may.`)
+  if (!isLab) throw new Error(ONLY_LABS_RUN_PROGRAMS)
   if (folder === undefined)
     throw new Error('It needs --allow-external, because its program cannot be sandboxed.')
   if (!isFolder(folder)) throw new Error('It runs a program, so its zip file must be unpacked.')
   return folder
-}
-
-/** Returns an export of the starter code that a judge tried to call, but the answer lacks. */
-function findMissingExport(
-  { start }: ExerciseFolder,
-  { exports }: CompiledAnswer,
-  { passed, found }: Verdict,
-): string | undefined {
-  const name = /(\w+) is not a function/.exec(found)?.[1]
-  if (passed || name === undefined || exports.includes(name)) return undefined
-  return new RegExp(`^export .*\\b${name}\\b`, 'm').test(start[ENTRY_FILE]!) ? name : undefined
 }
 
 function throwBrokenJudge({ name }: ExerciseFolder, error: Error): never {

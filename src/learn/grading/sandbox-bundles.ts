@@ -2,18 +2,17 @@
 // script sets the globals `lightconeModules` (the entry points) and `lightconeGrader` (the exports
 // of answers/graded.ts).
 
-import { realpathSync } from 'node:fs'
+import { readFileSync, realpathSync } from 'node:fs'
 import { dirname, relative, resolve } from 'node:path'
 import type { OutputChunk, OutputOptions, Plugin } from 'rolldown'
+import { findTypeScript } from '../../compiler/typescript.ts'
 import { type BuildError, formatBuildError } from '../../runner/loader/build-error.ts'
 import { bundle, inlineImportMeta } from '../../runner/loader/bundle.ts'
 import { browserModules, resolveLibraryModule } from '../../runner/package-paths.ts'
 import { fromKeys } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import { type AnswerRules, EXTERNAL_MODULE } from '../answers/answer-expression.ts'
-import { nameAnswerScript, nameGraderScript } from '../exercises/answer-locations.ts'
-import type { Grading } from '../exercises/exercise.ts'
-import { COMPILED_FILE } from './answer-compiler.ts'
+import { EXTERNAL_MODULE } from '../answers/answer-expression.ts'
+import { nameGraderScript } from '../exercises/answer-locations.ts'
 
 /** Maps each importable module to the global that holds it in the sandbox. */
 const globals = fromKeys(
@@ -34,11 +33,11 @@ export async function bundleEngine({ minify = false, runsPrograms = false } = {}
         `import * as module${index} from ${JSON.stringify(resolveLibraryModule(name))}`,
     ),
     `const lightconeModules = Object.freeze({ ${modules.map(([id], index) => `${JSON.stringify(id)}: module${index}`).join(', ')} })`,
-    `import { answerConsole, graded, loadAnswer, webGlobals } from ${JSON.stringify(resolveLibraryModule('learn/answers/graded'))}`,
+    `import { answerConsole, gradeToJson, loadAnswer, webGlobals } from ${JSON.stringify(resolveLibraryModule('learn/answers/graded'))}`,
     `import * as engine from ${JSON.stringify(resolveLibraryModule('engine'))}`,
     `import { liveScenario } from ${JSON.stringify(resolveLibraryModule('explore/recording/live-scenario'))}`,
-    'const load = (...args) => loadAnswer({ engine, entryPoints: lightconeModules }, ...args)',
-    'const lightconeGrader = Object.freeze({ graded, loadAnswer: load, liveScenario })',
+    'const libraries = { engine, entryPoints: lightconeModules }',
+    'const lightconeGrader = Object.freeze({ gradeToJson: gradeToJson.bind(null, libraries), loadAnswer: loadAnswer.bind(null, libraries), liveScenario })',
     'Object.assign(globalThis, { lightconeModules, lightconeGrader, console: answerConsole })',
     'for (const [name, value] of Object.entries(webGlobals)) globalThis[name] ??= value',
   ].join('\n')
@@ -124,49 +123,19 @@ export async function bundleSandbox(): Promise<string> {
   return (await bundle({ input, platform: 'node' }, { format: 'es' })).code
 }
 
-/**
- * Builds the scripts that grade an answer. The last evaluates to JSON: the `Attempt`, or
- * `{ graderError }` if the judge cannot be loaded or the engine fails.
- * @param judge the result of `bundleJudge`
- * @param answer the source of an `AnswerModule`
- */
-export function createAttemptScripts(
-  judge: string,
-  answer: string,
-  rules: AnswerRules,
-  grading: Grading,
-): string[] {
-  const grade = `((answer) => {
-delete globalThis.lightconeAnswer
-const { graded, loadAnswer } = lightconeGrader
-const { stringify } = JSON
-${FREEZE_BUILT_INS}
-const load = (countStep) => loadAnswer(answer, ${JSON.stringify(rules)}, countStep)
-try {
-  return stringify(graded(${judge}, load, ${JSON.stringify(grading)}))
-} catch (error) {
-  return stringify({ graderError: String(error) })
-}
-})(lightconeAnswer)`
-  return [
-    nameAnswerScript(`globalThis.lightconeAnswer = ${answer}`, COMPILED_FILE),
-    nameGraderScript(grade, 'judge'),
-  ]
+/** Returns a script that sets the global `lightconeTypeScript`, and needs nothing of a host. */
+export function createTypeScriptScript(): string {
+  const code = readFileSync(findTypeScript(), 'utf8')
+  return `globalThis.lightconeTypeScript = ((module) => {\n${code}\nreturn module.exports })({ exports: {} })`
 }
 
-/**
- * An answer shares its realm with the judge and could fake a pass by modifying built-ins. Error
- * classes stay mutable, because the engine's errors assign their own `name`.
- */
-const FREEZE_BUILT_INS = `
-for (const one of [
-  ...[Object, Function, Array, String, Number, Boolean, Symbol, BigInt, RegExp, Promise, Map, Set, WeakMap, WeakSet],
-  ...[Uint8Array, Int32Array, Uint32Array, Float64Array, Object.getPrototypeOf(Int32Array)],
-]) {
-  Object.freeze(one)
-  Object.freeze(one.prototype)
+/** Bundles a script that sets the global `lightconeCompile`, a function of a `CompileRequest`. */
+export async function bundleCompiler(): Promise<string> {
+  const source = `import { compileAnswer } from ${JSON.stringify(resolveLibraryModule('learn/answers/compile-answer'))}
+globalThis.lightconeCompile = (request) => compileAnswer(lightconeTypeScript, request)`
+  const { code } = await bundleForBrowser(source, [], { format: 'iife' })
+  return `${createTypeScriptScript()};\n${code}`
 }
-for (const one of [JSON, Math, Reflect]) Object.freeze(one)`
 
 /** Keep function names, because they appear in messages. */
 export const MINIFY_OPTIONS = {

@@ -1,4 +1,5 @@
-import { GraderError, type Sandbox, startSandbox } from './sandbox.ts'
+import { CompilerSandbox } from './compiler-sandbox.ts'
+import { type Sandbox, startSandbox } from './sandbox.ts'
 
 export interface PoolOptions {
   /** The most scripts that run at once. */
@@ -12,6 +13,7 @@ export interface PoolOptions {
 
 /** Runs scripts in sandboxes, in the order in which they are submitted. */
 export class SandboxPool {
+  readonly compiler = new CompilerSandbox()
   private readonly reuse: boolean
   private readonly waiting: (() => void)[] = []
   private readonly idle: Promise<Sandbox>[] = []
@@ -24,7 +26,7 @@ export class SandboxPool {
 
   /**
    * Runs scripts as {@link Sandbox.run} does.
-   * @param programFolder as for `startSandbox`; such a process serves only these scripts
+   * @param programFolder where the scripts may run programs; such a process serves only these scripts
    * @throws Error also if `signal` aborts, and GraderError if no sandbox starts.
    */
   async run(
@@ -41,7 +43,7 @@ export class SandboxPool {
     try {
       signal?.throwIfAborted()
       const prepared = isConfined ? this.idle.pop() : undefined
-      sandbox = await (prepared ?? startSandbox(programFolder)).catch(throwStartError)
+      sandbox = await (prepared ?? startSandbox(isConfined ? 'engine' : { programFolder }))
       signal?.throwIfAborted()
       signal?.addEventListener('abort', stop)
       return await sandbox.run(scripts, cpuSecondsMax)
@@ -64,15 +66,10 @@ export class SandboxPool {
     this.idle.push(starting)
   }
 
-  /** Stops the idle sandboxes. */
+  /** Stops the compiler and the idle sandboxes. */
   async end(): Promise<void> {
+    await this.compiler.end()
     for (const result of await Promise.allSettled(this.idle.splice(0)))
       if (result.status === 'fulfilled') result.value.stop()
   }
-}
-
-function throwStartError({ message }: Error): never {
-  throw new GraderError(
-    `Could not start the process in which answers are graded (${message}). Check this machine's limits on memory and processes, or use fewer --jobs.`,
-  )
 }

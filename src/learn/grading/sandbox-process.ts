@@ -19,24 +19,33 @@ export interface SandboxRequest {
 export interface SandboxReply {
   readonly value?: string
   readonly error?: string
+  /** If the error is that a script has a syntax error, its line. */
+  readonly line?: number
   readonly exceeded?: 'memory' | 'time'
 }
 
 const POLL_INTERVAL_MS = 100
 
 const evaluator = `
-const { createContext, runInContext } = require('node:vm')
+const { createContext, Script } = require('node:vm')
 const { parentPort, workerData: isUnconfined } = require('node:worker_threads')
 const context = createContext(Object.create(null), { codeGeneration: { strings: false } })
 if (isUnconfined) Object.assign(context, { Buffer, process, URL })
 // An answer's asynchronous code may fail after it has been graded.
 process.on('unhandledRejection', () => {})
 parentPort.on('message', (scripts) => {
+  let script
   try {
-    const value = scripts.map((script) => runInContext(script, context)).at(-1)
+    let value
+    for (const text of scripts) {
+      script = undefined
+      script = new Script(text)
+      value = script.runInContext(context)
+    }
     parentPort.postMessage({ value: typeof value === 'string' ? value : '' })
   } catch (error) {
-    parentPort.postMessage({ error: String(error) })
+    const line = script ? undefined : Number(/:(\\d+)$/m.exec(error.stack)?.[1])
+    parentPort.postMessage({ error: String(error?.message ?? error), line })
   }
 })`
 
@@ -71,6 +80,8 @@ worker.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'ERR_WORKER_OUT_OF_MEMORY') throw error
   reply({ exceeded: 'memory' })
 })
+// The thread of an unconfined answer can call `process.exit`.
+worker.on('exit', (code) => process.stdout.write('', () => process.exit(code)))
 setInterval(() => reply(findExceededLimit()), POLL_INTERVAL_MS)
 // Ctrl-C reaches this process too. The command decides when it ends.
 process.on('SIGINT', () => {})

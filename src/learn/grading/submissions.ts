@@ -3,13 +3,9 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { isFolder } from '../../corpus/project.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import { ENTRY_FILE } from '../answers/answer-expression.ts'
 import type { CourseFolder } from './course-folder.ts'
-import {
-  type AnswerFiles,
-  ENTRY_FILE,
-  type ExerciseFolder,
-  getAnswerPath,
-} from './exercise-folder.ts'
+import { type AnswerFiles, type ExerciseFolder, getAnswerPath } from './exercise-folder.ts'
 import { IGNORED_PATH, readUploads, SOURCE_FILE, ZIP_FILE } from './uploads.ts'
 import { WORKSPACE_FOLDER } from './workspace.ts'
 

@@ -4,10 +4,10 @@ import { writeFileAtomically } from '../../corpus/atomic-write.ts'
 import { formatPath } from '../../corpus/project.ts'
 import { resolvePackagePath } from '../../runner/package-paths.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import { ENTRY_FILE } from '../answers/answer-expression.ts'
 import { progressFormat as format, type Progress } from '../exercises/progress.ts'
 import {
   type AnswerFiles,
-  ENTRY_FILE,
   type ExerciseFolder,
   readSourceFile,
   readSourceFolder,
@@ -114,7 +114,7 @@ export class Workspace {
 
 /**
  * Reads the answer to an exercise from a student's folder; `null` if there is none.
- * @throws Error if a file is too large or unreadable.
+ * @throws Error if a file is unreadable.
  */
 export function readAnswer(folder: string, { name, isLab }: ExerciseFolder): AnswerFiles | null {
   if (isLab) return readSourceFolder(join(folder, name))

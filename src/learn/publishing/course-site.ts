@@ -9,8 +9,10 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { runInNewContext } from 'node:vm'
 import { version } from '../../corpus/version.ts'
 import { extractLicenceNotices } from '../../runner/loader/licence-notices.ts'
+import { browserModules } from '../../runner/package-paths.ts'
 import {
   findViewerAsset,
   readProtocolViews,
@@ -18,7 +20,8 @@ import {
 } from '../../runner/reports/page-assets.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { escapeMarkup } from '../../simulator/kernel/markup.ts'
-import { nameGraderScript } from '../exercises/answer-locations.ts'
+import { ENTRY_FILE } from '../answers/answer-expression.ts'
+import { listBuiltIns } from '../answers/built-ins.ts'
 import {
   getChapterChunkName,
   getExerciseChunkName,
@@ -30,10 +33,15 @@ import {
 } from '../exercises/site-parts.ts'
 import { digestStarter, digestText } from '../exercises/text-digest.ts'
 import { type CourseFolder, listChapters } from '../grading/course-folder.ts'
-import { ENTRY_FILE, type ExerciseFolder, markStarter } from '../grading/exercise-folder.ts'
+import { type ExerciseFolder, markStarter } from '../grading/exercise-folder.ts'
 import { EXPLAIN_EVENT_BUDGET } from '../grading/grader.ts'
 import { findFirstRegion } from '../grading/regions.ts'
-import { bundleEngine, bundleFigures, bundleJudge } from '../grading/sandbox-bundles.ts'
+import {
+  bundleEngine,
+  bundleFigures,
+  bundleJudge,
+  createTypeScriptScript,
+} from '../grading/sandbox-bundles.ts'
 import { identifySite } from './site-identity.ts'
 import { createSiteLinks, getFiguresChunkName } from './site-links.ts'
 import { extractCompletions, loadTypeScriptAssets } from './site-types.ts'
@@ -111,6 +119,16 @@ export async function writeSite(
     } satisfies SiteViewer)
     const engine = await bundleEngine({ minify: true })
     write('engine', engine)
+    if (hasEditor) {
+      const builtIns = listBuiltIns(runInNewContext('globalThis'))
+      write('compiler', {
+        typeScript: createTypeScriptScript(),
+        builtIns,
+        entryPoints: Object.keys(browserModules),
+      })
+      for (const name of ['LICENSE.txt', 'ThirdPartyNoticeText.txt'])
+        cpSync(findViewerAsset(`typescript/${name}`), join(assetFolder, `compiler-${name}`))
+    }
     const page = readFileSync(join(assetFolder, 'page.js'), 'utf8')
     const scripts = [
       page,
@@ -135,23 +153,18 @@ async function createSiteExercise(
   exercise: ExerciseFolder,
 ): Promise<SiteExercise> {
   const { text, start, solutions, judgePath, imports } = exercise
-  const rules = JSON.stringify({ imports, isLab: false })
-  // Without a `salt`, seeds are 1, 2, …; `effort` limits the events spent on shrinking a failure.
-  const grading = JSON.stringify({ salt: null, effort: EXPLAIN_EVENT_BUDGET })
-  // Sets two global functions, which take the compiled answer.
-  const script = `{
-const exercise = ${await bundleJudge(judgePath, { minify: true })}
-const load = (answer) => lightconeGrader.loadAnswer(answer, ${rules})
-globalThis.gradeAnswer = (answer, onProvisional) =>
-  lightconeGrader.graded(exercise, () => load(answer), ${grading}, onProvisional)
-globalThis.buildScenarios = (answer) => exercise.worlds(load(answer))
-}`
-  const judge = nameGraderScript(script, 'judge')
+  const judge = {
+    code: await bundleJudge(judgePath, { minify: true }),
+    rules: { imports, isLab: false },
+    // Without a `salt`, seeds are 1, 2, …; `effort` limits the events spent on shrinking a failure.
+    grading: { salt: null, effort: EXPLAIN_EVENT_BUDGET },
+    start: start[ENTRY_FILE]!,
+  }
   const { task, hints, afterwards } = text
   const solution = solutions[0]?.files[ENTRY_FILE] ?? ''
   const taskLine = findFirstRegion(markStarter(exercise))
   const links = createSiteLinks(course, getExerciseText(exercise))
-  return { task, hints, afterwards, links, start: start[ENTRY_FILE]!, taskLine, solution, judge }
+  return { task, hints, afterwards, links, start: judge.start, taskLine, solution, judge }
 }
 
 /**
@@ -190,7 +203,7 @@ function createContents(
             name,
             title: text.title,
             starterDigest: digestStarter(exercises.get(name)!.start),
-            graderDigest: digestText(version + exercises.get(name)!.judge),
+            graderDigest: digestText(version + JSON.stringify(exercises.get(name)!.judge)),
           })),
       }))
       .filter(({ chapter, exercises }) => chapter !== null || exercises.length > 0),
@@ -204,7 +217,7 @@ function renderIndexHtml({ title }: CourseFolder): string {
   const sameOrigin = "'self' file:"
   // The nonce authorizes the scripts of the trace viewer that this page generates.
   const nonce = randomUUID()
-  const policy = `default-src 'none'; script-src ${sameOrigin} blob: 'nonce-${nonce}'; style-src ${sameOrigin} 'unsafe-inline'; worker-src blob:; frame-src blob:; img-src data:`
+  const policy = `default-src 'none'; script-src ${sameOrigin} blob: 'wasm-unsafe-eval' 'nonce-${nonce}'; style-src ${sameOrigin} 'unsafe-inline'; worker-src blob:; frame-src blob:; img-src data:`
   return `<!doctype html>
 <html lang="en">
 <head>

@@ -12,13 +12,9 @@ import { isFolder } from '../../corpus/project.ts'
 import { resolvePackagePath } from '../../runner/package-paths.ts'
 import { fromKeys } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import { ENTRY_FILE } from '../answers/answer-expression.ts'
 import { type Chapter, type CourseFolder, listChapters } from '../grading/course-folder.ts'
-import {
-  type AnswerFiles,
-  ENTRY_FILE,
-  type ExerciseFolder,
-  markStarter,
-} from '../grading/exercise-folder.ts'
+import { type AnswerFiles, type ExerciseFolder, markStarter } from '../grading/exercise-folder.ts'
 import type { Grader } from '../grading/grader.ts'
 import { hasRegion } from '../grading/regions.ts'
 import { bundleFigures, bundleJudgeAs, MINIFY_OPTIONS } from '../grading/sandbox-bundles.ts'

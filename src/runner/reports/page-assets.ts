@@ -8,7 +8,9 @@ import { libraryRoot, resolvePackagePath } from '../package-paths.ts'
  * Returns the path of a built browser asset.
  * @throws UsageError if the assets have not been built.
  */
-export function findViewerAsset(name: `${'classroom' | 'viewer'}/${string}`): string {
+export function findViewerAsset(
+  name: `${'classroom' | 'typescript' | 'viewer'}/${string}`,
+): string {
   const candidates = [join(libraryRoot, name), resolvePackagePath(`dist/${name}`)]
   const found = candidates.find(existsSync)
   if (found === undefined)

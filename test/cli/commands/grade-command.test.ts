@@ -41,6 +41,25 @@ describe('a course with a lab', { tags: 'slow' }, () => {
     expect(read('grades.xml')).toContain('tests="12" failures="8"')
   })
 
+  it('grades a class whose answers and other files are nested too deeply, or too large', async () => {
+    const deep = solution + '{'.repeat(10_000)
+    command.write('deep/ann/labs/counter/index.ts', solution)
+    command.write('deep/ann/labs/counter/unused.ts', deep)
+    command.write('deep/ben/small/count.ts', deep)
+    command.write('deep/ben/labs/counter/index.ts', `console.log(1${'+1'.repeat(50_000)})`)
+    const { code, out } = await command.run(['grade', 'deep', ...course])
+    expect(out).toMatch(/small\/count .*nested more than 200 levels/)
+    expect([code, out]).toEqual([1, expect.stringMatching(/ann .* 100\/101\nben .* 0\/101/)])
+  })
+
+  it('names --only if a student has answered what the site offers', async () => {
+    command.write('from-site/small/count.ts', solution)
+    const grade = async (...more: string[]) =>
+      (await command.run(['grade', 'from-site', ...course, ...more])).out
+    expect(await grade()).toMatch(/1\/101\n\n.*--only site/)
+    expect(await grade('--only', 'site')).toMatch(/from-site +1\/1\n$/)
+  })
+
   it('writes the results of one lab for Gradescope', async () => {
     command.write('submission/index.ts', volatile)
     const options = [
@@ -167,12 +186,12 @@ describe('a course with a lab', { tags: 'slow' }, () => {
       return grade(folder, ['--jobs', jobs], { NODE_OPTIONS: `--require ./${folder}.cjs` })
     }
 
-    // The first sandbox lists the lab's parts, and the second grades the exercise.
+    // The first sandbox lists the lab's parts, the second compiles, and the third grades the exercise.
     it.each([
       ['SIGKILL', 1, 0],
-      ['SIGKILL', 3, 1],
-      ['SIGTERM', 3, 1],
-      ['SIGINT', 3, 1],
+      ['SIGKILL', 4, 1],
+      ['SIGTERM', 4, 1],
+      ['SIGINT', 4, 1],
     ])(
       'has the points so far after %s at sandbox %i',
       { tags: 'posix' },
@@ -190,8 +209,8 @@ describe('a course with a lab', { tags: 'slow' }, () => {
       },
     )
 
-    it('keeps the error of one sandbox when another finishes later', async () => {
-      const result = await gradeDisturbed('failed', 2, "args[0] = 'missing-node'", '2')
+    it.each([2, 3])('keeps the error of sandbox %i when another finishes later', async (nth) => {
+      const result = await gradeDisturbed(`failed-${nth}`, nth, "args[0] = 'missing-node'", '2')
       const output = expect.stringContaining('Could not start')
       expect(result).toMatchObject({ code: 64, score: 0, output })
     })

@@ -26,7 +26,9 @@ describe('the feedback names the line of an answer that throws', { tags: 'slow' 
     ] as const) {
       const { passed, found, run } = (await grader.grade(target, files, options)).verdict
       expect(passed).toBe(false)
-      expect(found).toContain(expected(findMarkedLine(file, source)))
+      // While a lab loads, the entry file's import is the caller.
+      const direct = found.replace(' (called from index.ts:1)', '')
+      expect(direct).toContain(expected(findMarkedLine(file, source)))
       expect([found, ...(run?.story ?? [])].join('\n')).not.toMatch(/property|no-crash|\.js:/)
     }
   })

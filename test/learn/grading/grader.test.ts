@@ -128,6 +128,20 @@ describe('the grader', { tags: 'slow' }, () => {
     expect(parts).toMatchObject([failure, failure])
   })
 
+  it('links the files of a lab, also in a cycle', async () => {
+    const files = {
+      'index.ts': "export { server } from './lib/server.js'\nexport function one() { return 1 }",
+      'lib/server.ts': `import { one } from '../index'\nconst { two } = require('./two.js')\n${withStatement('if (one() + 1 !== two) throw 0')}`,
+      'lib/two.js': 'module.exports = { two: 2 }',
+    }
+    expect((await grader.grade(lab, files)).verdict).toMatchObject({ passed: true })
+  })
+
+  it('shortens feedback of any length', async () => {
+    const { found } = await grade(exercise, "throw new Error('long '.repeat(1e6))")
+    expect(found.length).toBeLessThan(101_000)
+  })
+
   it('reports surviving mutants and too few sample answers', async () => {
     expect(await validateExercise(exercise, grader)).toEqual({
       problems: [],

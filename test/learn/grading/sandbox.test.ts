@@ -27,6 +27,20 @@ describe('a sandbox', { tags: 'slow' }, () => {
     await expect(sandbox.run([largeAllocation], 60)).rejects.toThrow('of memory')
   })
 
+  it('blames a script during which its process crashes', { tags: 'posix' }, async () => {
+    const sandbox = await start()
+    const running = sandbox.run(['for (;;) {}'], 60).catch((thrown) => thrown)
+    sandbox.child.kill('SIGABRT')
+    expect((await running).message).toContain('It crashed the process')
+    expect(await running).not.toBeInstanceOf(GraderError)
+  })
+
+  it('blames a script that ends its thread', async () => {
+    const sandbox = await startSandbox({ programFolder: '.' })
+    onTestFinished(() => sandbox.stop())
+    await expect(sandbox.run(['process.exit(3)'], 60)).rejects.toThrow('exit code 3')
+  })
+
   it('does not blame the script if the system ends its process', async () => {
     const sandbox = await start()
     const running = sandbox.run(['for (;;) {}'], 60)
