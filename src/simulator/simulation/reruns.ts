@@ -11,7 +11,7 @@ import type { Scenario } from './scenario/scenario.ts'
 import type { SimulationOptions } from './simulation-options.ts'
 
 /** Creates a `Simulation`. */
-type Start<Run> = (
+export type Start<Run> = (
   scenario: Scenario,
   options: SimulationOptions,
 ) => {

@@ -1,125 +1,41 @@
 import type { History } from '../checkers/history.ts'
 import { cloneGraph, type GraphCopy } from '../data/clone.ts'
 import { markEarlyTimers } from '../faults/early-timers.ts'
-import type { CallFault, Fault, States, TimedFault } from '../faults/fault.ts'
+import type { Fault, States } from '../faults/fault.ts'
 import { validateFault } from '../faults/validate.ts'
 import { activities, runAsActivity } from '../kernel/activity.ts'
-import { type Diagnostic, DiagnosticSet } from '../kernel/diagnostics.ts'
+import { DiagnosticSet } from '../kernel/diagnostics.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { isReportBundle } from '../kernel/report-bundle.ts'
 import type { Micros } from '../kernel/time.ts'
-import type { Measures } from '../metrics/series.ts'
 import type { NodeId } from '../node/context.ts'
 import type { NodeInstance } from '../node/instance/node-instance.ts'
-import type { LogCandidate } from '../node/instance/undeclared-logs.ts'
 import type { RunMonitor } from '../node/monitoring.ts'
-import type { Call } from '../trace/calls/call.ts'
 import type { Journal } from '../trace/journal.ts'
 import { abbreviateValue } from './abbreviate-value.ts'
 import { assembleRun, type RunComponents } from './assemble.ts'
 import { Checkpoints } from './checkpoints.ts'
 import { withDeterminismGuard } from './determinism-guard.ts'
-import type { FaultCoveragePoint } from './faults/fault-coverage.ts'
-import { type AcceptedFailure, hasAcceptedViolation, type LoggedFault } from './faults/fault-log.ts'
 import { IsolationChecks } from './isolation/isolation-checks.ts'
-import { withMutationDiagnosis } from './isolation/message-mutation.ts'
 import { entryKinds } from './loop/event-list.ts'
 import { runEventLoop } from './loop/event-loop.ts'
 import { checkBacklog, eventsPerCheck, getBacklogMax } from './loop/message-storm.ts'
-import { extendForGoal, needsHangConfirmation } from './properties/hang-confirmation.ts'
-import { omitLateGoals } from './properties/late-goals.ts'
-import {
-  noCrash,
-  PropertyChecker,
-  type PropertyReport,
-  type UnmetGoal,
-} from './properties/property-checker.ts'
-import type { Violation } from './properties/violation.ts'
-import { takeCallbackUses } from './recording/callback-uses.ts'
-import { addOperationLatency } from './recording/operation-latency.ts'
-import type { Statistics } from './recording/statistics.ts'
-import { createMessageRerun, runWithinHeap } from './reruns.ts'
+import { noCrash, PropertyChecker } from './properties/property-checker.ts'
+import { runWithinHeap } from './reruns.ts'
+import { collectRunData, type RunData } from './run-data.ts'
 import { getNodeLocations, type Plan, planOf, validatePlan } from './scenario/plan.ts'
 import { isScenario, type Scenario } from './scenario/scenario.ts'
 import { selectVariant } from './scenario/swarm.ts'
 import { checkScenarioCopy } from './scenario/validate-scenario.ts'
 import { checkSimulationOptions, type SimulationOptions } from './simulation-options.ts'
 import { createSnapshotsView, createStatesView } from './states-view.ts'
-import type { IndexedMessage, SentMessage } from './transport/pinned-network.ts'
+import type { IndexedMessage } from './transport/pinned-network.ts'
+import { ViolationReview } from './violation-review.ts'
 
 export type { SimulationOptions }
 
 /** The result of a run. */
-export interface Run {
-  /**
-   * `violated` if any property was violated. `undecided` if the run ended early (at the event limit
-   * or on request) or a checker ran out of budget. Otherwise `passed`.
-   */
-  readonly verdict: 'passed' | 'violated' | 'undecided'
-  /**
-   * @internal Set if an expected violation has made the verdict `violated`, while some property
-   * is undecided, in a scenario with `holds`.
-   */
-  readonly isUndecided?: true
-  /** @internal Set if a long run has missed a goal that it meets with more time. */
-  readonly isLate?: true
-  /** The first violation of each property, in order of occurrence. */
-  readonly violations: readonly Violation[]
-  readonly properties: readonly PropertyReport[]
-  /** How many events were handled. */
-  readonly events: number
-  /** Virtual time of the end, µs. */
-  readonly endedAt: Micros
-  /** The trace hash, as 16 hexadecimal digits. Equal hashes indicate identical runs. */
-  readonly hash: string
-  readonly stats: Statistics
-  /** The metrics by name: those from `ctx.measure`, and the built-in ones if enabled. */
-  readonly measures: Measures
-  /** The history of client invocations and responses. */
-  readonly history: History
-  /** The state of each node at the end, by name. */
-  readonly states: States
-  /**
-   * The run's inputs: faults, client operations and seed. Together with the scenario, it reproduces
-   * the run.
-   */
-  readonly plan: Plan
-  /**
-   * With `recordSent`: every message in send order. Fixing their deliveries in a plan reproduces
-   * the run without network randomness.
-   */
-  readonly sent?: readonly SentMessage[]
-  /** @internal With `recordSent`: when `healAt` or an inline test healed the faults, in µs. */
-  readonly healedAt?: Micros
-  /** @internal With `recordCalls`: every call and one-way message, in the order of sending. */
-  readonly calls?: readonly Call[]
-  /** @internal The faults at calls that took effect. */
-  readonly callFaults?: readonly CallFault[]
-  /** @internal In an inline test: the faults of a failing run. */
-  readonly loggedFaults?: readonly LoggedFault[]
-  /** @internal The failures that an inline test has accepted for their faults; absent if none. */
-  readonly acceptedFailures?: readonly AcceptedFailure[]
-  /** @internal When an inline test ended the faults, in µs. */
-  readonly callFaultsEndedAt?: Micros | undefined
-  /** @internal Set if two sockets between the same nodes had data in flight at once. */
-  readonly hasConcurrentSockets?: true
-  /** @internal The persistent collections that each node might declare in `logs`. */
-  readonly logCandidates?: readonly LogCandidate[]
-  /** @internal The iterations so far of a long `setImmediate` loop that was running at the end. */
-  readonly pollingIterations?: number
-  /** @internal Set if a node exceeded the scenario's `continuations`. */
-  readonly hasEndlessLoop?: true
-  /** If the scenario has fault triggers or a script: the faults that they injected, in order. */
-  readonly triggered?: readonly TimedFault[]
-  /**
-   * With the `perils` option: the run's fault coverage, that is, which situations that exercise
-   * recovery code occurred.
-   */
-  readonly perils?: readonly FaultCoveragePoint[]
-  /** @internal See `takeCallbackUses`. */
-  readonly callbackUses?: Record<string, number>
-  /** @internal What handlers and checkers emitted; absent if nothing. */
-  readonly diagnostics?: readonly Diagnostic[]
+export interface Run extends RunData {
   /** With `record`: the run's trace. */
   readonly trace?: Trace
 }
@@ -165,20 +81,13 @@ export class Simulation {
   readonly components: RunComponents
   /** @internal */
   readonly diagnostics = new DiagnosticSet()
+  /** @internal */
+  readonly review: ViolationReview
   /** `null` in a copy of the run, and in an HTML report. */
   private readonly isolation: IsolationChecks | null
   /** `null` in a copy of the run, and without real code. */
   private readonly monitor: RunMonitor | null
   private readonly until: Micros
-  /**
-   * If nodes share message objects, the options for a rerun that checks whether a violation was
-   * caused by mutating a sent message; otherwise `null`.
-   */
-  private readonly rerunOptions: SimulationOptions | null
-  /** The options of the longer run that confirms a hang; `null` if a hang counts at once. */
-  private confirmationOptions: SimulationOptions | null
-  /** The options with which a long run gets more time; `null` if its plan does not reproduce it. */
-  private readonly repetitionOptions: SimulationOptions | null
   private eventsMax: number
   /** The faults injected through `inject`. */
   private readonly injected: Injected[] = []
@@ -193,18 +102,7 @@ export class Simulation {
 
   /** @throws UsageError without a seed or a plan. */
   constructor(scenario: Scenario, options: SimulationOptions) {
-    if (!isScenario(scenario))
-      throw new UsageError(
-        `Expected a scenario to simulate, made by scenario({ … }), got ${abbreviateValue(scenario)}.`,
-      )
-    checkScenarioCopy(scenario)
-    if (!isReportBundle) checkSimulationOptions(options, 'simulate()')
-    if (options?.seed === undefined && options?.plan === undefined)
-      throw new UsageError(
-        'Expected a seed or a plan to simulate, such as simulate(scenario, { seed: 1 }), got neither.',
-      )
-    if (options.plan !== undefined) validatePlan(scenario, options.plan)
-    const plan = withDeterminismGuard(() => options.plan ?? planOf(scenario, options.seed!))
+    const plan = choosePlan(scenario, options)
     // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
     const declared = scenario
     scenario = selectVariant(declared, plan)
@@ -218,18 +116,7 @@ export class Simulation {
       plan.until ?? scenario.until,
       scenario.until,
     )
-    const { messages = 'shared', freeze = false, deepHash = false, vitals } = options
-    // Real code always gets a copy of a message.
-    const hasHandlers = this.nodes.some((id) => !scenario.nodes[id]!.definition.isReal)
-    this.rerunOptions =
-      (messages === 'shared' || messages === 'checked') && !freeze && hasHandlers
-        ? { deepHash, ...(vitals && { vitals }) }
-        : null
-    // With `fates`, the plan does not reproduce the run.
-    this.repetitionOptions =
-      options.fates === undefined ? { messages: 'trusted', ...(vitals && { vitals }) } : null
-    this.confirmationOptions = needsHangConfirmation(scenario) ? this.repetitionOptions : null
-
+    this.review = new ViolationReview(scenario, plan, options, startSimulation)
     this.eventsMax = scenario.events
     this.components = this.diagnostics.collect(() =>
       assembleRun(scenario, plan, this.nodes, options),
@@ -342,6 +229,7 @@ export class Simulation {
     this.guard(() => {
       this.start()
       this.isExhausted = false
+      this.review.cancel()
       const marked = markEarlyTimers(fault)
       this.injected.push({ afterEvents: this.events, at: this.now, fault: marked })
       this.components.clusterEvents.inject(marked)
@@ -498,34 +386,6 @@ export class Simulation {
     if (error) throw error
   }
 
-  private confirmHangs(unmetGoals: readonly UnmetGoal[]): void {
-    const { checker, observer } = this.components
-    const { until: _, ...plan } = this.plan
-    const startUnconfirmed = (scenario: Scenario, options: SimulationOptions) => {
-      const simulation = new Simulation(scenario, options)
-      simulation.confirmationOptions = null
-      return simulation
-    }
-    for (const { property, report } of unmetGoals) {
-      if (checker.stopped && !checker.isCompletedEarly) break
-      const scenario = extendForGoal(this.scenario, property)
-      const longer = runWithinHeap(startUnconfirmed, scenario, {
-        ...this.confirmationOptions,
-        plan,
-      })
-      if (longer.verdict !== 'passed') report()
-    }
-    observer.recordViolations()
-  }
-
-  private omitLateGoals(violations: readonly Violation[]): readonly Violation[] {
-    const { scenario, plan, events, now: endedAt, repetitionOptions } = this
-    if (repetitionOptions === null || this.injected.length > 0) return violations
-    return omitLateGoals(scenario, { plan, events, endedAt, violations }, (longer, wholePlan) =>
-      runSimulation(longer, { ...repetitionOptions, plan: wholePlan }),
-    )
-  }
-
   /** Boots the nodes on the first call. Returns false if the run is finished. */
   private start(): boolean {
     if (this.started) return !this.isFinished
@@ -543,20 +403,8 @@ export class Simulation {
 
   private computeResult(): Run {
     this.start()
-    const { plan, scenario, injected } = this
-    const {
-      eventList,
-      recorder,
-      checker,
-      observer,
-      inFlight,
-      departures, // Outgoing messages held until their sender's writes are durable and it is idle.
-      traffic,
-      connections,
-      faultCoverage,
-      callFaults,
-      controls, // The handle through which fault triggers and test scripts inject faults.
-    } = this.components
+    const { plan, scenario, components, checkpoints, injected, review } = this
+    const { eventList, recorder, checker, observer } = components
     // A run that was stepped until no events remained is complete, even if its last event came
     // before the end time.
     if (this.isExhausted) eventList.now = this.until
@@ -568,97 +416,44 @@ export class Simulation {
     recorder.currentEntry = -1
     recorder.history.restoreValues()
     const history = recorder.history.getHistory()
-    const unmetGoals = this.confirmationOptions !== null && injected.length === 0 ? [] : undefined
+    const unmetGoals = review.confirmsHangs ? [] : undefined
     observer.onEnd(history, isComplete, unmetGoals)
     if (isComplete && recorder.counters.faults.size === 0)
       for (const host of this.hosts) host.spec.definition.onRunWithoutFaults?.(host)
     this.checkIsolation()
     for (const instance of this.hosts) recorder.hashValue(instance.state)
     // Only now, because another run resets the databases that the final checks read.
-    if (unmetGoals) this.confirmHangs(unmetGoals)
+    if (unmetGoals) review.confirmHangs(unmetGoals, components)
     const hash = recorder.digest()
-    const { faultLog, healedAt } = this.components.clusterEvents
-    const unaccepted = faultLog?.omitAccepted(checker.violations) ?? checker.violations
-    const found = this.omitLateGoals(unaccepted)
-    const late = unaccepted.filter(({ property }) => !found.some((it) => it.property === property))
-    const acceptedFailures = faultLog ? [...faultLog.accepted.values()] : []
-    const violations =
-      this.rerunOptions === null || injected.length > 0
-        ? found
-        : withMutationDiagnosis(
-            found,
-            hash,
-            createMessageRerun(startSimulation, scenario, {
-              ...this.rerunOptions,
-              plan,
-              until: this.now,
-            }),
-          )
-    const { journal, sent } = recorder
-    const calls = this.components.calls?.listCalls()
-    const pollingIterations = this.components.loops.countIterationsAt(this.now)
-    const isExcused = late.length > 0 || hasAcceptedViolation(acceptedFailures)
-    const isDecided = (isComplete || isExcused) && !checker.undecided
-    const hasFailed = checker.stopped && !checker.isCompletedEarly
-    const logCandidates = this.hosts.flatMap(({ tracking }) => tracking?.logSampler.list() ?? [])
-    return {
-      verdict: violations.length > 0 ? 'violated' : isDecided ? 'passed' : 'undecided',
-      ...(violations.length > 0 &&
-        scenario.holds.length > 0 &&
-        !isDecided &&
-        !hasFailed && { isUndecided: true }),
-      ...(late.length > 0 && { isLate: true }),
-      violations,
-      properties: checker
-        .report(recorder.events)
-        .map((report) =>
-          [...acceptedFailures, ...late].some(({ property }) => property === report.name)
-            ? { ...report, violated: false }
-            : report,
-        ),
-      events: recorder.events,
-      endedAt: this.now,
+    const { violations, late } = review.assess(components, hash)
+    const data = collectRunData(scenario, plan, components, {
+      isComplete,
       hash,
-      stats: recorder.getStatistics([
-        ...inFlight.listInFlightTypes(),
-        ...this.components.delays.listInFlightTypes(),
-        ...departures.listInFlightTypes(),
-        ...(traffic?.listInFlightTypes() ?? []),
-        ...connections.listInFlightTypes(),
-      ]),
-      measures: addOperationLatency(recorder.measures, history, scenario.measures),
       history,
-      states: Object.fromEntries(this.hosts.map(({ id, state }) => [id, state])),
-      plan,
-      ...(controls && { triggered: controls.injected.filter(({ at }) => at <= this.now) }),
-      callbackUses: takeCallbackUses(scenario, recorder.counters.matched),
-      ...(sent && { sent: sent.all }),
-      ...(sent && healedAt !== null && { healedAt }),
-      ...(calls && { calls }),
-      ...(connections.transport.order.hasConcurrentSockets && { hasConcurrentSockets: true }),
-      ...(logCandidates.length > 0 && { logCandidates }),
-      ...(pollingIterations > 0 && { pollingIterations }),
-      ...(this.components.loops.hasEndlessLoop && { hasEndlessLoop: true }),
-      ...(callFaults && {
-        callFaults: callFaults.effective,
-        callFaultsEndedAt: callFaults.stoppedAt ?? undefined,
-      }),
-      ...(faultLog && violations.length > 0 && { loggedFaults: faultLog.entries }),
-      ...(acceptedFailures.length > 0 && { acceptedFailures }),
-      ...(faultCoverage && { perils: faultCoverage.getCoverage(this.hosts) }),
-      ...(journal &&
-        this.checkpoints && {
-          trace: {
-            scenario,
-            plan,
-            events: journal,
-            handled: recorder.events,
-            checkpoints: this.checkpoints,
-            ...(injected.length > 0 && { injected }),
-          },
-        }),
-    }
+      violations,
+      late,
+    })
+    const { journal: events, events: handled } = recorder
+    if (events === null || checkpoints === null) return data
+    const trace = { scenario, plan, events, handled, checkpoints }
+    return { ...data, trace: injected.length > 0 ? { ...trace, injected } : trace }
   }
+}
+
+/** Checks the arguments of a simulation, and returns the plan that they give. */
+function choosePlan(scenario: Scenario, options: SimulationOptions): Plan {
+  if (!isScenario(scenario))
+    throw new UsageError(
+      `Expected a scenario to simulate, made by scenario({ … }), got ${abbreviateValue(scenario)}.`,
+    )
+  checkScenarioCopy(scenario)
+  if (!isReportBundle) checkSimulationOptions(options, 'simulate()')
+  if (options?.seed === undefined && options?.plan === undefined)
+    throw new UsageError(
+      'Expected a seed or a plan to simulate, such as simulate(scenario, { seed: 1 }), got neither.',
+    )
+  if (options.plan !== undefined) validatePlan(scenario, options.plan)
+  return withDeterminismGuard(() => options.plan ?? planOf(scenario, options.seed!))
 }
 
 const startSimulation = (scenario: Scenario, options: SimulationOptions): Simulation =>
