@@ -94,35 +94,47 @@ export function atomicCommitSuite(
       roughWorkFactor: 2,
       build: (variant) => ({
         nodes: createNodes(variant),
-        holds: [
-          ...createSafetyProperties(),
-          commitsWithoutFaults(isSerial(variant)),
-          preparedNodesDecide(variant.deadline >> 1),
-          ...(isAudited(variant) && !(variant.profile === 'liveness' && mayStayDown)
-            ? [clientsMakeProgress(auditor, variant)]
-            : []),
-        ],
+        holds: [...createSafetyProperties(), ...createProgressProperties(variant, mayStayDown)],
       }),
       contested: createCommitContests((variant) => ({
         nodes: createNodes(variant),
         holds: createSafetyProperties(),
       })),
-      // A small variant for the model checker.
-      buildBounded: (participants) => ({
-        nodes: {
-          coordinator: coordinator(),
-          ...cluster(participants.length, createParticipant()),
-          c1: boundedWorker({ participants }),
-        },
-        holds: createSafetyProperties(),
-        // Two initial states: all participants can vote yes, or the last must vote no.
-        initial: [{}, { c1: { refuser: participants.at(-1) } }],
-        caveat:
-          'With one transaction and no check of progress, this cannot show a conflict between transactions, or a participant that stays in doubt. Use run as well.',
-      }),
+      buildBounded: (participants) =>
+        buildBounded(coordinator(), createParticipant(), participants),
     },
     options,
   )
+}
+
+/** Builds a small variant for the model checker. */
+function buildBounded(
+  coordinator: NodeSpec,
+  participant: NodeSpec,
+  participants: readonly string[],
+) {
+  return {
+    nodes: {
+      coordinator,
+      ...cluster(participants.length, participant),
+      c1: boundedWorker({ participants }),
+    },
+    holds: createSafetyProperties(),
+    // Two initial states: all participants can vote yes, or the last must vote no.
+    initial: [{}, { c1: { refuser: participants.at(-1) } }],
+    caveat:
+      'With one transaction and no check of progress, this cannot show a conflict between transactions, or a participant that stays in doubt. Use run as well.',
+  }
+}
+
+function createProgressProperties(variant: Variant, mayStayDown: boolean): Property[] {
+  return [
+    commitsWithoutFaults(isSerial(variant)),
+    preparedNodesDecide(variant.deadline >> 1),
+    ...(isAudited(variant) && !(variant.profile === 'liveness' && mayStayDown)
+      ? [clientsMakeProgress(auditor, variant)]
+      : []),
+  ]
 }
 
 function createSafetyProperties(): Property[] {

@@ -131,13 +131,11 @@ export function placementSuite(
   is.callback()(placement, 'the first argument of placementSuite()')
   const form = probeForm(placement)
   const hasChanges = form.isMutable
-  const build = (members: readonly string[]): Places => {
-    const built = placement([...members])
-    if (!hasChanges) return { nodes: members, place: requireLookup(built, form) }
-    const mutable = requireMutable(built)
-    return { nodes: members, place: (key, replicas) => mutable.place(key, replicas) }
-  }
-  const checks = new PlacementChecks({ build, imbalance, replicasMax })
+  const checks = new PlacementChecks({
+    build: createBuilder(placement, form),
+    imbalance,
+    replicasMax,
+  })
   const properties = difference(hasChanges ? allProperties : plainProperties, except)
   is.ensure(
     properties.length > 0,
@@ -155,15 +153,33 @@ export function placementSuite(
     holds: properties.map(createProperty),
   }
   if (!properties.includes(joinOrder)) return scenario(parts)
-  const largeMembership = defineMembership(
+  const largeMembership = defineLargeMembership(checks)
+  return defineRoughScenario({ rough: false }, roughSettings, ({ rough }) =>
+    rough ? { ...parts, nodes: { membership: largeMembership() } } : parts,
+  )
+}
+
+/** Returns a function that builds a placement of either form, for its lookups alone. */
+function createBuilder(
+  placement: Parameters<typeof placementSuite>[0],
+  form: ReturnType<typeof probeForm>,
+) {
+  return (members: readonly string[]): Places => {
+    const built = placement([...members])
+    if (!form.isMutable) return { nodes: members, place: requireLookup(built, form) }
+    const mutable = requireMutable(built)
+    return { nodes: members, place: (key, replicas) => mutable.place(key, replicas) }
+  }
+}
+
+/** Defines the node of the one run that checks the order of joins with many members. */
+function defineLargeMembership(checks: PlacementChecks) {
+  return defineMembership(
     () => numberedIds('node-', nameCount),
     (members) =>
       checkMembers(members, [joinOrder], () =>
         runAsActivity(activities.largeInput, () => checks.findCollision(members)),
       ),
-  )
-  return defineRoughScenario({ rough: false }, roughSettings, ({ rough }) =>
-    rough ? { ...parts, nodes: { membership: largeMembership() } } : parts,
   )
 }
 

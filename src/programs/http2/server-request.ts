@@ -62,6 +62,10 @@ export function defineRequest(host: Http2Host): RequestClass {
       this.rawHeaders = raw
       this.method = headers[':method']
       this.url = headers[':path']
+      this.#forwardEvents(stream)
+    }
+
+    #forwardEvents(stream: ServerStreamApi): void {
       stream.on('trailers', (trailers, _flags, rawTrailers) => {
         Object.assign(this.trailers, trailers)
         this.rawTrailers.push(...rawTrailers)

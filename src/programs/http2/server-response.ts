@@ -180,13 +180,17 @@ export function defineResponse(host: Http2Host): ResponseClass {
     }
   }
 
-  for (const name of writableProperties)
-    Object.defineProperty(Http2ServerResponse.prototype, name, {
-      get(this: Http2ServerResponse) {
-        return this.stream[name]
-      },
-    })
+  forwardWritableProperties(Http2ServerResponse.prototype)
   const refused = ['createPushResponse', 'writeContinue', 'writeEarlyHints']
   refuseMethods(host, Http2ServerResponse, refused)
   return Http2ServerResponse
+}
+
+function forwardWritableProperties(prototype: object): void {
+  for (const name of writableProperties)
+    Object.defineProperty(prototype, name, {
+      get(this: { readonly stream: ServerStreamApi }) {
+        return this.stream[name]
+      },
+    })
 }

@@ -103,25 +103,13 @@ export function defineSession(host: Http2Host): SessionClass {
     get state(): object {
       const { connection } = this.#session
       if (connection === undefined || this.destroyed) return {}
-      return {
-        effectiveLocalWindowSize: connection.receiveWindow,
-        localWindowSize: connection.receiveWindow,
-        remoteWindowSize: connection.sendWindow,
-        nextStreamID: connection.nextStreamId,
-        lastProcStreamID: connection.lastPeerStreamId,
-      }
+      return describeConnection(connection)
     }
 
     request(given?: Headers, options: StreamOptions = {}): object {
       const session = this.#use()
-      const { scheme, authority } = this.#origin ?? host.refuse('a request by an HTTP/2 server')
-      const headers = copyHeaders(given)
-      headers[':method'] ??= 'GET'
-      if (headers[':method'] === 'CONNECT') host.refuse('the method CONNECT of HTTP/2')
-      if (headers.host === undefined) headers[':authority'] ??= authority
-      headers[':scheme'] ??= scheme
-      headers[':path'] ??= '/'
-      return session.request(headers, options).api
+      const origin = this.#origin ?? host.refuse('a request by an HTTP/2 server')
+      return session.request(completeHeaders(host, origin, given), options).api
     }
 
     ping(first: ArrayBufferView | PingCallback | undefined, second?: PingCallback): boolean {
@@ -176,4 +164,25 @@ export function defineSession(host: Http2Host): SessionClass {
 
   refuseMethods(host, Http2Session, ['altsvc', 'origin', 'setNextStreamID'])
   return Http2Session
+}
+
+function completeHeaders(host: Http2Host, { scheme, authority }: Origin, given?: Headers): Headers {
+  const headers = copyHeaders(given)
+  headers[':method'] ??= 'GET'
+  if (headers[':method'] === 'CONNECT') host.refuse('the method CONNECT of HTTP/2')
+  if (headers.host === undefined) headers[':authority'] ??= authority
+  headers[':scheme'] ??= scheme
+  headers[':path'] ??= '/'
+  return headers
+}
+
+/** Returns a session's `state`. */
+function describeConnection(connection: NonNullable<Session['connection']>): object {
+  return {
+    effectiveLocalWindowSize: connection.receiveWindow,
+    localWindowSize: connection.receiveWindow,
+    remoteWindowSize: connection.sendWindow,
+    nextStreamID: connection.nextStreamId,
+    lastProcStreamID: connection.lastPeerStreamId,
+  }
 }

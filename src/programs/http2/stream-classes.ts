@@ -32,6 +32,14 @@ const statusesWithoutBody = [204, 205, 304]
 
 /** Returns a function that creates a stream of a client's or a server's session. */
 export function defineStreams(host: Http2Host): (owner: StreamOwner) => Stream {
+  const base = defineStream(host)
+  const ServerHttp2Stream = defineServerStream(host, base)
+  const { Http2Stream, getStream } = base
+  return (owner) => getStream(new (owner.isServer ? ServerHttp2Stream : Http2Stream)(owner))
+}
+
+/** Defines the class of all streams, and a function that returns the private state of one. */
+function defineStream(host: Http2Host) {
   let getStream: (api: Http2Stream) => Stream
 
   class Http2Stream extends host.Duplex {
@@ -126,6 +134,14 @@ export function defineStreams(host: Http2Host): (owner: StreamOwner) => Stream {
     }
   }
 
+  refuseMethods(host, Http2Stream, ['priority'])
+  return { Http2Stream, getStream: getStream! }
+}
+
+function defineServerStream(
+  host: Http2Host,
+  { Http2Stream, getStream }: ReturnType<typeof defineStream>,
+) {
   class ServerHttp2Stream extends Http2Stream {
     readonly pushAllowed = false
     headRequest = false
@@ -153,12 +169,11 @@ export function defineStreams(host: Http2Host): (owner: StreamOwner) => Stream {
     }
   }
 
-  refuseMethods(host, Http2Stream, ['priority'])
   refuseMethods(host, ServerHttp2Stream, [
     'additionalHeaders',
     'pushStream',
     'respondWithFD',
     'respondWithFile',
   ])
-  return (owner) => getStream(new (owner.isServer ? ServerHttp2Stream : Http2Stream)(owner))
+  return ServerHttp2Stream
 }

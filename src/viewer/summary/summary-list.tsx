@@ -1,4 +1,4 @@
-import type { JSX } from 'preact'
+import type { ComponentProps, JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { formatRoundedTime } from '../../explore/explain/event-text.ts'
 import type { SummaryStep } from '../../explore/explain/summary/row.ts'
@@ -19,6 +19,73 @@ export function SummaryList({ summary }: { summary: FailureSummary }): JSX.Eleme
   const viewer = useViewer()
   const selected = viewer.selectedSummaryStep.value
   const logs = assignLogs(steps, viewer.runs.explained!.recording.annotations?.logs ?? [])
+  const section = useRevealedSelection(selected)
+  return (
+    <section
+      ref={section}
+      class={`summary-steps ${steps.length > shortListLengthMax ? 'is-long' : ''}`}
+      aria-label="Summary"
+    >
+      <div>
+        <LogLines lines={logs.get(-1)} />
+        <ol>
+          {steps.map((step, index) => (
+            <StepItem
+              key={`${step.event} ${step.text}`}
+              step={step}
+              index={index}
+              lines={logs.get(index)}
+            />
+          ))}
+        </ol>
+        {ending.map((sentence) => (
+          <p key={sentence}>{sentence}</p>
+        ))}
+        <Notation remarks={remarks} />
+      </div>
+    </section>
+  )
+}
+
+function StepItem({
+  step,
+  index,
+  lines,
+}: { step: SummaryStep; index: number } & Pick<ComponentProps<typeof LogLines>, 'lines'>) {
+  const viewer = useViewer()
+  const selected = viewer.selectedSummaryStep.value
+  return (
+    <li class={`is-${classifyStep(step)}`} aria-current={index === selected ? 'step' : undefined}>
+      <Button
+        onClick={() => {
+          viewer.selectedSummaryStep.value = index
+        }}
+      >
+        <span class="step-number">{index + 1}</span>
+        <time>{formatRoundedTime(step.at)}</time>
+        <StepText step={step} />
+        <b>
+          {step.isCited && <CitationMark />}
+          {step.departure !== undefined && index !== selected && ' ◆ differs'}
+        </b>
+      </Button>
+      <div class="step-details">
+        <LogLines lines={lines} />
+        {index === selected && (
+          <span>
+            {step.departure !== undefined && <b>◆ {step.departure} </b>}
+            <Button class="link" onClick={() => viewer.showInTrace(step.event)}>
+              Show in the trace
+            </Button>
+          </span>
+        )}
+      </div>
+    </li>
+  )
+}
+
+/** Returns a reference for the list, which then keeps its selected step in view. */
+function useRevealedSelection(selected: number | null) {
   const section = useRef<HTMLElement>(null)
   useLayoutEffect(() => {
     const list = section.current!
@@ -32,55 +99,7 @@ export function SummaryList({ summary }: { summary: FailureSummary }): JSX.Eleme
     observer.observe(list)
     return () => observer.disconnect()
   }, [selected])
-  return (
-    <section
-      ref={section}
-      class={`summary-steps ${steps.length > shortListLengthMax ? 'is-long' : ''}`}
-      aria-label="Summary"
-    >
-      <div>
-        <LogLines lines={logs.get(-1)} />
-        <ol>
-          {steps.map((step, index) => (
-            <li
-              key={`${step.event} ${step.text}`}
-              class={`is-${classifyStep(step)}`}
-              aria-current={index === selected ? 'step' : undefined}
-            >
-              <Button
-                onClick={() => {
-                  viewer.selectedSummaryStep.value = index
-                }}
-              >
-                <span class="step-number">{index + 1}</span>
-                <time>{formatRoundedTime(step.at)}</time>
-                <StepText step={step} />
-                <b>
-                  {step.isCited && <CitationMark />}
-                  {step.departure !== undefined && index !== selected && ' ◆ differs'}
-                </b>
-              </Button>
-              <div class="step-details">
-                <LogLines lines={logs.get(index)} />
-                {index === selected && (
-                  <span>
-                    {step.departure !== undefined && <b>◆ {step.departure} </b>}
-                    <Button class="link" onClick={() => viewer.showInTrace(step.event)}>
-                      Show in the trace
-                    </Button>
-                  </span>
-                )}
-              </div>
-            </li>
-          ))}
-        </ol>
-        {ending.map((sentence) => (
-          <p key={sentence}>{sentence}</p>
-        ))}
-        <Notation remarks={remarks} />
-      </div>
-    </section>
-  )
+  return section
 }
 
 /** Centres a step, unless its neighbours are in view too. The list starts with a whole step. */

@@ -10,10 +10,8 @@ import {
   type Tolerance,
 } from '../../../conformance/fault-profiles.ts'
 import { postponeFaults } from '../../../conformance/fault-sources.ts'
-import { nameServers } from '../../../conformance/suite.ts'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
-import type { Random } from '../../../simulator/kernel/random.ts'
-import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
+import { ms, seconds } from '../../../simulator/kernel/time.ts'
 import { uniform } from '../../../simulator/network/latency.ts'
 import type { NodeSpec } from '../../../simulator/node/definition.ts'
 import * as is from '../../../simulator/options/checks.ts'
@@ -26,17 +24,11 @@ import { type ConformanceOptions, toleratesCrashes } from '../adapter.ts'
 import { hasOrderedLinks, scaleProfile } from '../profile-settings.ts'
 import { ShortDeadline } from '../short-deadline.ts'
 import type { KeyValueAdapter } from './adapter.ts'
-import {
-  changesMembers,
-  drawEpisodes,
-  drawRequests,
-  isEpisode,
-  isRoughEpisode,
-  listEpisodes,
-} from './episodes.ts'
+import { isEpisode, isRoughEpisode, listEpisodes } from './episodes.ts'
 import { explainSkippedChanges } from './membership/change-text.ts'
 import { describePass, listPassWarnings } from './pass-report.ts'
 import { planRoughRuns } from './rough-turns.ts'
+import { adapterCheck, drawSteps, selectSettings } from './run-variants.ts'
 import type { RunSettings } from './settings.ts'
 import { connectionTimeouts } from './step-builders.ts'
 import { describeStep, type Step } from './steps.ts'
@@ -48,12 +40,6 @@ const episodeSeedsPerRound = 36
 
 /** The first seeds run their episode alone, which is quickest. Later ones add random episodes. */
 const episodesPerRunMax = 3
-
-/** The new servers of a run that changes the members, unless it takes more to replace all. */
-const sparesMin = 3
-
-/** The seed, and the value of `faults`, of the run that tries the adapter out. */
-const adapterCheck = 'adapter-check'
 
 /** Stores reconnect and repair at intervals of some seconds, whatever their election timeout. */
 const defaultDeadlineMin = seconds(30)
@@ -91,51 +77,7 @@ export function checkKeyValue(
   const rough = planRoughRuns(suite, servers)
   if (options.seed !== undefined) rough.checkSeed(options.seed)
 
-  const getSettings = (parameters: Parameters): RunSettings => {
-    const start = adapter.setup ? computeSetupTime(deadline, timeout) : 0
-    const length = scaleProfile(parameters, timeout).stableAt
-    const isAdapterCheck = parameters.faults === adapterCheck
-    const faultPeriod =
-      isAdapterCheck || isEpisode(String(parameters.faults)) ? null : { start, end: start + length }
-    const count = Number(parameters.servers)
-    const hasSpares =
-      adapter.addServer && (isAdapterCheck || changesMembers(String(parameters.faults)))
-    return {
-      ...suite,
-      nodes: nameServers(count),
-      spares: hasSpares ? nameServers(count + Math.max(count, sparesMin)).slice(count) : [],
-      delayMax: Number(parameters.delay) * timeout,
-      faultPeriod,
-      isAdapterCheck,
-      faults: String(parameters.faults),
-      isRough: isRoughEpisode(String(parameters.faults)),
-      // With exponential backoff, a retry can be as far away as the first fault.
-      deadline: deadline + (faultPeriod ? length : 0),
-    }
-  }
-  const drawSteps = (random: Random, parameters: Parameters): Step[] => {
-    const { nodes, faultPeriod } = getSettings(parameters)
-    const name = String(parameters.faults)
-    if (isEpisode(name)) {
-      // A saved failure has its own episode, which `swarm.faults` may no longer list.
-      const listed = faults.some(isEpisode) ? faults.filter(isEpisode) : [name]
-      // Only the first episode decides whether a run has servers to add.
-      const candidates = listed.filter((other) => !changesMembers(other))
-      const length = candidates.length > 0 ? Number(parameters.episodes) - 1 : 0
-      const further = Array.from({ length }, () => random.pick(candidates))
-      return drawEpisodes(random, [name, ...further], nodes.length, tolerates)
-    }
-    return faultPeriod
-      ? drawRequests(random, faultPeriod.start / timeout, faultPeriod.end / timeout)
-      : []
-  }
-  const connectionTimeout = connectionTimeouts * timeout
-  const connections = {
-    timeout: connectionTimeout,
-    keepAlive: connectionTimeout,
-    socketKeepAlive: true,
-    ...network?.connections,
-  }
+  const getSettings = (parameters: Parameters) => selectSettings(suite, deadline, parameters)
   const shortDeadline = new ShortDeadline(deadline, timeout)
   const reportPass = (result: SimulatedResult) => {
     if (result.failingRuns.length > 0) return result
@@ -149,11 +91,9 @@ export function checkKeyValue(
       seeds,
       swarm: { faults, episodes: [episodesPerRunMax], servers, outage, delay },
       unboundedOutages: true,
-      network: { latency: uniform(latencyMin, 3 * latencyMin), ...network, connections },
+      network: completeNetwork(network, suite),
       operations: (random, parameters) =>
-        drawSteps(random, parameters).map((step) =>
-          step.type === 'cas' && !adapter.cas ? { ...step, type: 'put' } : step,
-        ),
+        drawSteps(random, getSettings(parameters), faults, Number(parameters.episodes)),
     },
     (sim) => new StoreRun(sim, shortDeadline.apply(getSettings(sim.parameters))).run(),
     (parameters) => createParts(getSettings(parameters), parameters),
@@ -181,6 +121,20 @@ export function checkKeyValue(
   ).then(reportPass)
 }
 
+function completeNetwork(
+  network: ConformanceOptions['network'],
+  { timeout, latencyMin }: Pick<RunSettings, 'timeout' | 'latencyMin'>,
+) {
+  const connectionTimeout = connectionTimeouts * timeout
+  const connections = {
+    timeout: connectionTimeout,
+    keepAlive: connectionTimeout,
+    socketKeepAlive: true,
+    ...network?.connections,
+  }
+  return { latency: uniform(latencyMin, 3 * latencyMin), ...network, connections }
+}
+
 /** Only linearizability says what follows from `cas` and `delete`. Each program is compiled once for all variants. */
 function prepareAdapter(
   { cas, delete: remove, program, ...rest }: KeyValueAdapter<unknown>,
@@ -198,12 +152,6 @@ function prepareAdapter(
         ),
     }),
   }
-}
-
-/** A third of the deadline, rounded up to the period of the profile `split-votes`. */
-function computeSetupTime(deadline: Micros, timeout: Micros): Micros {
-  const period = 4 * timeout
-  return period * Math.ceil(deadline / 3 / period)
 }
 
 function completeTolerance(

@@ -65,54 +65,18 @@ const uncrowdedLanesMax = 10
 const faultLengths = [90, 44, 22]
 
 export function layOutSummary(contents: Contents, appearance: Appearance): Layout {
-  const { run, steps, firstLanes, violation = Infinity } = contents
   const marks = appearance.marks?.map((own) => cutMarks(own, contents.range[1])) ?? null
   const scale = fitScale(contents, { ...appearance, marks })
   const faults = layOutFaults(contents, scale, appearance.colours)
   const operations = layOutOperations(contents, scale, appearance.colours)
-  const { nodes } = run.recording
-  const lanes = layOutLanes(
-    nodes,
-    appearance.height,
-    { first: firstLanes, hidden: new Set() },
-    {
-      headroom: axisHeight + countRows(faults) * rowHeight + 7,
-      spacingMin: nodes.length > uncrowdedLanesMax ? laneSpacings.crowded : laneSpacings.usual,
-      below: nodes.map((_, node) => countRows(operations.get(node) ?? []) * rowHeight),
-      bottomMargin: 0,
-    },
-  )
-  const scene: Scene = {
-    ...appearance,
-    ...scale,
-    marks,
-    // The node that fails a test stops afterwards, which is no fault.
-    run: { ...run, bands: run.bands.filter(({ startEntry }) => startEntry < violation) },
-    divergence: null,
-    lanes,
-    cone: null,
-    hidesOutside: false,
-    focus: null,
-    isHidden: () => false,
-    folding: { folds: [], entries: new Uint8Array(), isFolded: () => false },
-  }
+  const lanes = fitLanes(contents, appearance.height, countRows(faults), operations)
+  const scene = createScene(contents, { ...appearance, ...scale, marks, lanes })
   const faultBars = faults.map((bar) => ({ ...bar, y: axisHeight + (bar.row + 0.5) * rowHeight }))
   const lines = contents.flights.map((flight) => ({
     flight,
     path: computePath(scene, flight),
     colour: getColour(scene, flight),
   }))
-  const points = steps.map((step, index) => {
-    const x = isNotice(step, scene)
-      ? timeToX(scene, step.at)
-      : getEventX(contents, scale, step.event)
-    const isAtEvent = step.kind !== 'fault' && !isNotice(step, scene)
-    const node = isAtEvent ? run.timeline.entryNodes[step.event]! : -1
-    const bar = faultBars.find((fault) => fault.step === index)
-    const laneY =
-      lanes.y[node] ?? (step.kind === 'fault' ? undefined : lanes.y[findNode(run, step.node)])
-    return { x, y: laneY ?? bar?.y ?? lanes.headroom }
-  })
   return {
     scene,
     contents,
@@ -124,9 +88,64 @@ export function layOutSummary(contents: Contents, appearance: Appearance): Layou
       })),
     ),
     lines,
-    points,
+    points: placeSteps(contents, scene, faultBars),
     heightMax: lanes.height + lanes.order.length * (laneSpacings.max - lanes.laneSpacing),
   }
+}
+
+/** Spreads the lanes over the height that the rows of faults and operations leave. */
+function fitLanes(
+  { run, firstLanes }: Contents,
+  height: number,
+  faultRows: number,
+  operations: ReturnType<typeof layOutOperations>,
+) {
+  const { nodes } = run.recording
+  return layOutLanes(
+    nodes,
+    height,
+    { first: firstLanes, hidden: new Set() },
+    {
+      headroom: axisHeight + faultRows * rowHeight + 7,
+      spacingMin: nodes.length > uncrowdedLanesMax ? laneSpacings.crowded : laneSpacings.usual,
+      below: nodes.map((_, node) => countRows(operations.get(node) ?? []) * rowHeight),
+      bottomMargin: 0,
+    },
+  )
+}
+
+/** Completes a scene in which nothing is hidden, folded or compared. */
+function createScene(
+  { run, violation = Infinity }: Contents,
+  parts: Appearance & Scale & Pick<Scene, 'lanes'>,
+): Scene {
+  return {
+    ...parts,
+    // The node that fails a test stops afterwards, which is no fault.
+    run: { ...run, bands: run.bands.filter(({ startEntry }) => startEntry < violation) },
+    divergence: null,
+    cone: null,
+    hidesOutside: false,
+    focus: null,
+    isHidden: () => false,
+    folding: { folds: [], entries: new Uint8Array(), isFolded: () => false },
+  }
+}
+
+function placeSteps(contents: Contents, scene: Scene, faultBars: readonly Bar[]): Point[] {
+  const { run, steps } = contents
+  const { lanes } = scene
+  return steps.map((step, index) => {
+    const x = isNotice(step, scene)
+      ? timeToX(scene, step.at)
+      : getEventX(contents, scene, step.event)
+    const isAtEvent = step.kind !== 'fault' && !isNotice(step, scene)
+    const node = isAtEvent ? run.timeline.entryNodes[step.event]! : -1
+    const bar = faultBars.find((fault) => fault.step === index)
+    const laneY =
+      lanes.y[node] ?? (step.kind === 'fault' ? undefined : lanes.y[findNode(run, step.node)])
+    return { x, y: laneY ?? bar?.y ?? lanes.headroom }
+  })
 }
 
 /** A run may go on after its failure. The roles at the failure are the last that are drawn. */

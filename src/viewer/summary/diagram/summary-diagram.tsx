@@ -1,5 +1,5 @@
-import { useComputed, useSignal, useSignalEffect } from '@preact/signals'
-import type { ComponentChildren, JSX } from 'preact'
+import { type ReadonlySignal, useComputed, useSignal, useSignalEffect } from '@preact/signals'
+import type { ComponentChildren, JSX, RefObject } from 'preact'
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks'
 import type { FailureSummary } from '../../../explore/explain/summary/summary-text.ts'
 import { scrollable } from '../../controls/scrollable.ts'
@@ -13,6 +13,9 @@ import { type Layout, layOutSummary } from './layout.ts'
 import { paintSummary } from './paint.ts'
 import { findStepAt, placeMarkers, type StepLabel } from './selection.ts'
 
+type Frame = RefObject<HTMLDivElement | null>
+type Size = Readonly<Record<'width' | 'height', number>>
+
 /** A run up to this size is drawn larger. */
 const smallRun = { steps: 12, nodes: 4 }
 const smallRunZoom = 1.2
@@ -20,36 +23,11 @@ const smallRunZoom = 1.2
 /** The whole explained run, drawn like the trace, with the steps of the summary. */
 export function SummaryDiagram({ summary }: { summary: FailureSummary }): JSX.Element {
   const viewer = useViewer()
-  const run = viewer.runs.explained!
-  const { nodes } = run.recording
-  const contents = useMemo(() => selectContents(run, summary), [viewer])
-  const isSmall = contents.steps.length <= smallRun.steps && nodes.length <= smallRun.nodes
+  const { nodes } = viewer.runs.explained!.recording
   const frame = useRef<HTMLDivElement>(null)
   const canvas = useRef<HTMLCanvasElement>(null)
-  const colours = useColours(frame)
-  const size = useSignal({ width: 0, height: 0 })
-  useLayoutEffect(() => {
-    const observer = new ResizeObserver(([entry]) => {
-      const { width, height } = entry!.contentRect
-      size.value = { width, height }
-    })
-    observer.observe(frame.current!)
-    return () => observer.disconnect()
-  }, [])
-  const layout = useComputed(() => {
-    if (colours.value === null || size.value.width === 0) return null
-    const { hues } = colours.value
-    const zoom = colours.value.zoom * (isSmall ? smallRunZoom : 1)
-    const { getFlightHue } = viewer.colours.hues.value
-    return layOutSummary(contents, {
-      width: size.value.width / zoom,
-      height: size.value.height / zoom,
-      colours: { ...colours.value, zoom },
-      getColour: (flight) => hues[getFlightHue(flight)]!,
-      marks: viewer.colours.marks.value.get(run) ?? null,
-      epochName: viewer.colours.epochName.value,
-    })
-  })
+  const size = useSize(frame)
+  const layout = useLayout(summary, frame, size)
   const labels = useRef<readonly StepLabel[]>([])
   useSignalEffect(() => {
     if (layout.value !== null) labels.current = paintSummary(canvas.current!, layout.value)
@@ -77,17 +55,7 @@ export function SummaryDiagram({ summary }: { summary: FailureSummary }): JSX.El
   }
   return (
     <section class="summary-diagram" aria-label="Space-time diagram" style={style} {...scrollable}>
-      <ul class="lane-names" aria-label="Nodes">
-        {lanes?.order.map((node) => (
-          <li
-            key={node}
-            class={nodes[node]!.client ? 'client' : ''}
-            style={{ top: `${lanes.y[node]! * zoom}px` }}
-          >
-            <b>{nodes[node]!.id}</b>
-          </li>
-        ))}
-      </ul>
+      <LaneLabels layout={layout.value} />
       {/* biome-ignore lint/a11y/noStaticElementInteractions: the keys and the list select the same steps */}
       <div ref={frame} class="diagram-frame" role="presentation" onClick={onClick}>
         {layout.value && <Highlight layout={layout.value} selected={selected.value} />}
@@ -104,6 +72,66 @@ export function SummaryDiagram({ summary }: { summary: FailureSummary }): JSX.El
         )}
       </div>
     </section>
+  )
+}
+
+function useSize(frame: Frame): ReadonlySignal<Size> {
+  const size = useSignal({ width: 0, height: 0 })
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(([entry]) => {
+      const { width, height } = entry!.contentRect
+      size.value = { width, height }
+    })
+    observer.observe(frame.current!)
+    return () => observer.disconnect()
+  }, [])
+  return size
+}
+
+/** The layout is `null` until the frame has its colours and its size. */
+function useLayout(
+  summary: FailureSummary,
+  frame: Frame,
+  size: ReadonlySignal<Size>,
+): ReadonlySignal<Layout | null> {
+  const viewer = useViewer()
+  const run = viewer.runs.explained!
+  const { nodes } = run.recording
+  const contents = useMemo(() => selectContents(run, summary), [viewer])
+  const isSmall = contents.steps.length <= smallRun.steps && nodes.length <= smallRun.nodes
+  const colours = useColours(frame)
+  return useComputed(() => {
+    if (colours.value === null || size.value.width === 0) return null
+    const { hues } = colours.value
+    const zoom = colours.value.zoom * (isSmall ? smallRunZoom : 1)
+    const { getFlightHue } = viewer.colours.hues.value
+    return layOutSummary(contents, {
+      width: size.value.width / zoom,
+      height: size.value.height / zoom,
+      colours: { ...colours.value, zoom },
+      getColour: (flight) => hues[getFlightHue(flight)]!,
+      marks: viewer.colours.marks.value.get(run) ?? null,
+      epochName: viewer.colours.epochName.value,
+    })
+  })
+}
+
+function LaneLabels({ layout }: { layout: Layout | null }) {
+  const { nodes } = useViewer().runs.explained!.recording
+  const zoom = layout?.scene.colours.zoom ?? 1
+  const lanes = layout?.scene.lanes
+  return (
+    <ul class="lane-names" aria-label="Nodes">
+      {lanes?.order.map((node) => (
+        <li
+          key={node}
+          class={nodes[node]!.client ? 'client' : ''}
+          style={{ top: `${lanes.y[node]! * zoom}px` }}
+        >
+          <b>{nodes[node]!.id}</b>
+        </li>
+      ))}
+    </ul>
   )
 }
 
