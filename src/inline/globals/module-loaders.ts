@@ -14,8 +14,11 @@ const framesMax = 100
 const loaderFiles =
   /^node:internal\/modules\/|[\\/]vite[\\/].*module-runner|[\\/]node_modules[\\/](?:jest-runtime|jiti)[\\/]/
 
-/** Loaders put at most this much text before a module's function. Jest 29 puts the most. */
+/** Loaders put at most this much text before a module's function. */
 const wrapperColumnsMax = 32
+
+/** Jest 29 gives that function this name, and shifts its columns. */
+const jestWrapperName = 'Object.<anonymous>'
 
 /** Lists the frames above the innermost one of a loader; `null` if there is no loader. */
 function listFramesAboveLoader(): NodeJS.CallSite[] | null {
@@ -25,15 +28,20 @@ function listFramesAboveLoader(): NodeJS.CallSite[] | null {
   return index === -1 ? null : frames.slice(0, index)
 }
 
+function isTopLevel(frame: NodeJS.CallSite): boolean {
+  if (frame.getFunctionName() === jestWrapperName) return true
+  return (
+    frame.getEnclosingLineNumber() === 1 && frame.getEnclosingColumnNumber()! <= wrapperColumnsMax
+  )
+}
+
 /** Whether a frame is the user's code, or the top level of a package's module. */
 function isLoadedCode(frame: NodeJS.CallSite): boolean {
   const file = frame.getFileName()
   if (!file || file.startsWith('node:')) return false
   const path = normalize(toFilePath(file))
   if (path.startsWith(libraryRoot)) return false
-  const isTopLevel =
-    frame.getEnclosingLineNumber() === 1 && frame.getEnclosingColumnNumber()! <= wrapperColumnsMax
-  return isTopLevel || !isInstalled(path)
+  return !isInstalled(path) || isTopLevel(frame)
 }
 
 /** Whether a module is being loaded, or the test runner is formatting a stack trace. */
