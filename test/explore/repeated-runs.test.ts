@@ -102,6 +102,13 @@ describe('a variable outside the state', () => {
     expect(withRepetitions - calls).toBe(2 * 3)
   })
 
+  it('is allowed in an external program', () => {
+    const subject = countInModule()
+    const { server } = subject.nodes
+    const external = { ...server, definition: { ...server.definition, isExternal: true } }
+    expect(run({ ...subject, nodes: { ...subject.nodes, server: external } }).failures).toEqual([])
+  })
+
   it('changes no grade', () => {
     expect(run(countInModule(), 3, { checksOnlySample: true }).failures).toEqual([])
   })
@@ -190,6 +197,18 @@ describe("a property's memory", () => {
     const keeping = (keep) => createPayments(loseEntries, { holds: keepEntries(keep) })
     expect(() => run(keeping((list) => list))).toThrow('a node changed memory.list')
     expect(run(keeping((list) => [...list])).failures).toHaveLength(1)
+  })
+
+  it('may keep the view of a node, which is meant to be live', () => {
+    const holds = (server) => [
+      alwaysWithMemory(
+        'views',
+        server,
+        () => [],
+        (views, _state, node) => views.push(node) > 0,
+      ),
+    ]
+    expect(run(createPayments(loseEntries, { holds })).failures).toEqual([])
   })
 
   it('may keep a message only if it never changes', () => {
