@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { defineConfig, normalizePath, type Rolldown } from 'vite'
+import { formatLicenceNotices } from '../src/runner/loader/licence-notices.ts'
 import { trimEmbeddedSources } from './embedded-sources.ts'
 import { jestEntries } from './jest-entries.ts'
 import { pruneDeclarations } from './prune-declarations.ts'
@@ -97,6 +98,8 @@ function selectChunk(path: string, graph: Rolldown.ChunkingContext): string | nu
 export default defineConfig({
   define: { IS_BUILT: 'true' },
   plugins: [typeScriptCopy, jestEntries, pruneDeclarations, trimEmbeddedSources],
+  // Loading this package takes about 15 ms, and the one function in use has 30 lines.
+  ssr: { noExternal: ['@exodus/bytes'] },
   build: {
     ssr: true,
     outDir: 'dist',
@@ -120,6 +123,7 @@ export default defineConfig({
         // a fifth of each delivery.
         topLevelVar: false,
         comments: { jsdoc: false },
+        postFooter: ({ moduleIds }) => formatLicenceNotices(moduleIds),
         codeSplitting: {
           includeDependenciesRecursively: false,
           groups: [{ debugName: 'by need', name: selectChunk }],

@@ -1,18 +1,18 @@
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs'
+import { TextDecoder } from 'node:util'
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
 
 /**
- * Detects a file's encoding from its byte order mark or from a zero byte in its first character.
- * Windows PowerShell's `>` writes UTF-16.
+ * Creates a decoder for a text that begins with these bytes: UTF-8, unless a byte order mark says
+ * otherwise. Windows PowerShell's `>` writes UTF-16 with such a mark.
  */
-export function detectEncoding([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le'
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be'
-  return 'utf-8'
+export function createDecoder(start: Uint8Array, options?: { fatal: boolean }): TextDecoder {
+  return new TextDecoder(getBOMEncoding(start) ?? 'utf-8', options)
 }
 
 /** Reads a UTF-8 or UTF-16 text file, without its byte order mark. */
 export function readTextFile(path: string): string {
-  return decodeText(readFileSync(path))
+  return decodeBytes(readFileSync(path))
 }
 
 /** Like {@link readTextFile}, for the start of a file. */
@@ -20,12 +20,12 @@ export function readTextPrefix(path: string, bytesMax: number): string {
   const bytes = new Uint8Array(bytesMax)
   const file = openSync(path, 'r')
   try {
-    return decodeText(bytes.subarray(0, readSync(file, bytes)))
+    return decodeBytes(bytes.subarray(0, readSync(file, bytes)))
   } finally {
     closeSync(file)
   }
 }
 
-function decodeText(bytes: Uint8Array): string {
-  return new TextDecoder(detectEncoding(bytes)).decode(bytes)
+export function decodeBytes(bytes: Uint8Array): string {
+  return createDecoder(bytes).decode(bytes)
 }

@@ -1,41 +1,61 @@
-import { TextDecoder } from 'node:util'
-import { detectEncoding } from '../corpus/text-file.ts'
+import type { TextDecoder } from 'node:util'
+import { createDecoder } from '../corpus/text-file.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 
+const BYTE_ORDER_MARK_BYTES_MAX = 3
+
 /**
- * Decodes a byte stream as UTF-8 or UTF-16, which Windows tools write. UTF-16 is detected by a
- * byte-order mark or by zero bytes at the start.
+ * Decodes a byte stream as UTF-8, or in the encoding of its byte order mark.
  * @throws UsageError with the line number if the bytes are invalid.
  */
 export async function* decodeText(source: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  let decoder: TextDecoder | undefined
-  let prefix = new Uint8Array()
-  let line = 1
+  let decoder: StrictDecoder | undefined
+  let start = new Uint8Array()
   for await (const chunk of source) {
-    let bytes = chunk
-    if (decoder === undefined) {
-      prefix = Buffer.concat([prefix, chunk])
-      if (prefix.length < 2) continue
-      decoder = new TextDecoder(detectEncoding(prefix))
-      bytes = prefix
+    if (decoder !== undefined) yield decoder.decode(chunk)
+    else {
+      start = Buffer.concat([start, chunk])
+      if (start.length < BYTE_ORDER_MARK_BYTES_MAX) continue
+      decoder = new StrictDecoder(start)
+      yield decoder.decode(start)
     }
-    const text = decoder.decode(bytes, { stream: true })
-    // U+FFFD signals a decoding error only if the input does not contain it literally.
-    if (
-      text.includes(REPLACEMENT_CHARACTER) &&
-      !Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(REPLACEMENT_CHARACTER)
-    )
-      throw new UsageError(
-        `line ${line + countNewlines(text.slice(0, text.indexOf(REPLACEMENT_CHARACTER)))}: expected text in UTF-8 or UTF-16, got bytes that are neither; save the file as UTF-8.`,
-      )
-    line += countNewlines(text)
-    yield text
   }
-  yield decoder === undefined ? new TextDecoder().decode(prefix) : decoder.decode()
+  yield decoder?.decode(new Uint8Array(), false) ?? new StrictDecoder(start).decode(start, false)
 }
 
-const REPLACEMENT_CHARACTER = '\uFFFD'
+/** A `TextDecoder` does not say where it failed, so a second one follows to find the line. */
+class StrictDecoder {
+  private readonly decoder: TextDecoder
+  private readonly follower: TextDecoder
+  private line = 1
 
-function countNewlines(text: string): number {
-  return text.split('\n').length - 1
+  constructor(start: Uint8Array) {
+    this.decoder = createDecoder(start, { fatal: true })
+    this.follower = createDecoder(start, { fatal: true })
+  }
+
+  decode(bytes: Uint8Array, stream = true): string {
+    try {
+      const text = this.decoder.decode(bytes, { stream })
+      this.follow(bytes)
+      return text
+    } catch {
+      throw new UsageError(
+        `line ${this.findInvalidLine(bytes)}: expected text in UTF-8, or in UTF-16 with a byte order mark, got other bytes; save the file as UTF-8.`,
+      )
+    }
+  }
+
+  private follow(bytes: Uint8Array): void {
+    this.line += this.follower.decode(bytes, { stream: true }).split('\n').length - 1
+  }
+
+  private findInvalidLine(bytes: Uint8Array): number {
+    try {
+      for (const byte of bytes) this.follow(Uint8Array.of(byte))
+    } catch {
+      // The follower has reached the invalid byte.
+    }
+    return this.line
+  }
 }

@@ -117,6 +117,16 @@ describe('the package', () => {
       expectNotices(join(installed, 'dist/classroom/page.js'), editor)
     })
 
+    it('in its decoder of text', () => {
+      const folder = join(installed, 'dist/shared')
+      const [script] = readdirSync(folder).filter(
+        (name) =>
+          name.endsWith('.js') &&
+          readFileSync(join(folder, name), 'utf8').includes('function getBOMEncoding'),
+      )
+      expectNotices(join(folder, script!), ['@exodus/bytes'])
+    })
+
     it('in a report', () => {
       lightcone('replay', 'raft/leader-crashes', '--seed', '1', '--report', 'run.html')
       expectNotices('run.html', ['lightcone', 'seedrandom', ...preact])
@@ -196,10 +206,10 @@ describe('the package', () => {
       const election = 'src/protocols/raft/election.ts'
       expect(texts.get(election)).toBe(readFileSync(election, 'utf8'))
       expect(texts.get('src/simulator/simulation/simulation.ts')).toBe('')
-      // Code from a package would need a licence notice, and Vite warns of a missing text.
-      const isOwn = ([path, text]: [string, unknown]) =>
-        path.startsWith('src/') && typeof text === 'string'
-      expect([...texts].filter((entry) => !isOwn(entry))).toEqual([])
+      // Code from another package would need a licence notice, and Vite warns of a missing text.
+      const isKnown = ([path, text]: [string, unknown]) =>
+        /^src\/|\/@exodus\/bytes\//.test(path) && typeof text === 'string'
+      expect([...texts].filter((entry) => !isKnown(entry))).toEqual([])
     })
 
     it('has exactly the declaration files that its entry points need', () => {

@@ -114,7 +114,7 @@ const enginePackages = ['seedrandom', 'immer', '@noble/hashes']
 
 /** Packages that each folder above the engine may import besides the engine's. */
 const outerPackages: Readonly<Record<string, readonly string[]>> = {
-  corpus: [],
+  corpus: ['@exodus/bytes'],
   compiler: ['import-meta-resolve', 'typescript-6'],
   programs: ['rolldown'],
   testing: ['fast-check', 'vitest'],

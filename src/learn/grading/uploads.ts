@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import { unzipSync } from 'fflate'
-import { detectEncoding } from '../../corpus/text-file.ts'
+import { decodeBytes } from '../../corpus/text-file.ts'
 import { MAX_FILE_BYTES } from './exercise-folder.ts'
 import { toError } from './grader.ts'
 
@@ -25,11 +25,7 @@ export function readUploads(root: string): Uploads {
     if (UNSUPPORTED_FILE.test(path)) uploads.set(path, new Error('Unpack or rename it.'))
     if (!SOURCE_FILE.test(path)) return
     if (size > MAX_FILE_BYTES) uploads.set(path, new Error('It is larger than 1 MB.'))
-    else {
-      const bytes = read()
-      const text = new TextDecoder(detectEncoding(bytes)).decode(bytes)
-      uploads.set(path, text.replaceAll('\r\n', '\n'))
-    }
+    else uploads.set(path, decodeBytes(read()).replaceAll('\r\n', '\n'))
   }
   const visit = (path: string) => {
     try {

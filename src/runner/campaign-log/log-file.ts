@@ -5,7 +5,7 @@ import { appendFileSync, closeSync, fstatSync, fsyncSync, openSync, readSync } f
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { formatPath, projectFolder } from '../../corpus/project.ts'
-import { detectEncoding } from '../../corpus/text-file.ts'
+import { createDecoder } from '../../corpus/text-file.ts'
 import { sortBy } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
@@ -167,7 +167,7 @@ async function* readRecords(path: string, description: string): ReturnType<typeo
  */
 async function* readRepaired(path: string): AsyncGenerator<Uint8Array> {
   const bytes = await readFile(path)
-  if (detectEncoding(bytes) !== 'utf-8') yield bytes
+  if (createDecoder(bytes).encoding !== 'utf-8') yield bytes
   else {
     // Zeros at the start of a line become `{`, so that the line is reported as a torn record.
     const text = bytes
@@ -194,8 +194,7 @@ export function appendEntries(path: string, entries: readonly LogEntry[]): void 
       const { size } = fstatSync(file)
       if (size >= end.length) readSync(file, end, 0, end.length, size - end.length)
       readSync(file, start, 0, start.length, 0)
-      if (size >= start.length && detectEncoding(start) !== 'utf-8')
-        throw new Error('it is not in UTF-8')
+      if (createDecoder(start).encoding !== 'utf-8') throw new Error('it is not in UTF-8')
       const lines = entries.map((entry) => `${JSON.stringify({ format, ...entry })}\n`)
       appendFileSync(file, (end.toString().endsWith('\n') ? '' : '\n') + lines.join(''))
       fsyncSync(file)
