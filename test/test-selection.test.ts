@@ -4,7 +4,7 @@ import { dependsOnMode } from '../config/test-selection.ts'
 
 it.each([
   ['runs only there', 'test/exhaustive/isolation.test.ts'],
-  ['calls cases()', 'test/snapshots/snapshots.test.ts'],
+  ['calls cases()', 'test/scenarios/consistent-hashing.test.ts'],
   ['uses fast-check', 'test/simulator/kernel/map-packed.test.ts'],
   ['uses them only through a helper', 'test/catalogue/protocols/scheduling/bugs.test.ts'],
 ])('the exhaustive mode runs a file that %s', (_, path) => {

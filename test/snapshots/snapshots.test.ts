@@ -2,7 +2,6 @@ import { cpSync, readdirSync, readFileSync } from 'node:fs'
 import { simulate } from 'lightcone'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { groupBy } from '../../src/simulator/data/collections.ts'
-import { cases } from '../cases.ts'
 import { BuiltCommand } from '../cli/built-command.ts'
 import { builtPackage } from '../cli/built-package.ts'
 import { listHashes, runInlineTests } from '../cli/inline-project.ts'
@@ -70,8 +69,7 @@ describe('the hashes of', () => {
     test.for([first!])('%s, seed 2', checkSeeds([2]))
     test.for(others)('%s, seed 2', { tags: 'slow' }, checkSeeds([2]))
   }
-  const skip = cases(1, 0) === 0
-  test.for(names)('%s, seeds 1, 3 and 4', { skip }, checkSeeds([1, 3, 4]))
+  test.for(names)('%s, seeds 1, 3 and 4', { tags: 'slow' }, checkSeeds([1, 3, 4]))
 })
 
 test('the hashes of the suites and of real code are as in the snapshot', {
