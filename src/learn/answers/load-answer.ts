@@ -28,7 +28,7 @@ export interface Libraries {
 /** The engine's implementation of client sessions, which is part of what a lab asks for. */
 const withheldInLabs = ['applyOnce', 'newReplica']
 
-/** Checkers and a hash function that released starter code imports, and so saved answers too. */
+/** Checkers and a hash function that students' saved answers import. */
 const alwaysAllowed = ['raftProperties', 'monotonicity', 'replicationFactor', 'ketamaHash']
 
 /**
@@ -78,7 +78,6 @@ function restrictLibrary(
   engine: Exports,
   { imports, isLab }: AnswerRules,
 ): Exports {
-  // Compared by value, so that deprecated aliases of the engine's exports are allowed too.
   const engineValues = new Set<unknown>(Object.values(engine))
   if (isLab) for (const name of withheldInLabs) engineValues.delete(engine[name])
   const allowedNames = new Set([...imports, ...alwaysAllowed])

@@ -1,6 +1,6 @@
 import { effect, signal } from '@preact/signals'
 import { getExerciseChunkName, type SiteExercise } from '../exercises/site-parts.ts'
-import type { Attempt } from './attempt.ts'
+import type { BrowserAttempt } from './attempt.ts'
 import { AttemptRunner } from './attempt-runner.ts'
 import { loadChunk } from './chunk-loader.ts'
 import type { AnswerStore } from './storage/answer-store.ts'
@@ -11,7 +11,7 @@ export function checkAnswer(
   name: string,
   exercise: SiteExercise,
   text: string,
-): Promise<Attempt> {
+): Promise<BrowserAttempt> {
   const file = `${name.split('/').at(-1)}.ts`
   return runner.run({ judge: exercise.judge, answer: text, file })
 }

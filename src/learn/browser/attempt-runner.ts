@@ -1,4 +1,9 @@
-import { type Attempt, type AttemptRequest, createFailedAttempt, type Runtime } from './attempt.ts'
+import {
+  type AttemptRequest,
+  type BrowserAttempt,
+  createFailedAttempt,
+  type Runtime,
+} from './attempt.ts'
 import AttemptWorker from './attempt-worker.ts?worker&inline'
 import { loadChunk } from './chunk-loader.ts'
 import { markRunning, takeCrash } from './crash-marker.ts'
@@ -16,17 +21,17 @@ export class AttemptRunner {
   /** Aborts the running attempt. */
   stop: () => void = () => {}
 
-  async run(request: AttemptRequest): Promise<Attempt> {
+  async run(request: AttemptRequest): Promise<BrowserAttempt> {
     this.stop()
     if (takeCrash(request)) return createFailedAttempt(CRASHED)
     const starting = this.nextWorker ?? startWorker()
     this.nextWorker = null
-    const finishing = new Promise<Attempt>((resolve) => {
+    const finishing = new Promise<BrowserAttempt>((resolve) => {
       const fail = (found: string) => resolve(createFailedAttempt(found))
       this.stop = () => fail('It was stopped.')
       starting.then(
         (worker) => {
-          worker.onmessage = ({ data }: MessageEvent<Attempt>) => resolve(data)
+          worker.onmessage = ({ data }: MessageEvent<BrowserAttempt>) => resolve(data)
           worker.onerror = (event) => {
             event.preventDefault()
             fail(event.message || 'It ended without a result; it may have run out of memory.')

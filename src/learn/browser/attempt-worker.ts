@@ -15,7 +15,12 @@ import {
 } from '../answers/attempt-scripts.ts'
 import { keepOnlyBuiltIns } from '../answers/built-ins.ts'
 import { type CompiledAnswer, compileAnswer } from '../answers/compile-answer.ts'
-import { type Attempt, type AttemptRequest, createFailedAttempt, type Runtime } from './attempt.ts'
+import {
+  type AttemptRequest,
+  type BrowserAttempt,
+  createFailedAttempt,
+  type Runtime,
+} from './attempt.ts'
 import { runScript } from './run-script.ts'
 
 declare global {
@@ -23,7 +28,7 @@ declare global {
   var lightconeResult: string
 }
 
-const post: (attempt: Attempt) => void = postMessage.bind(globalThis)
+const post: (attempt: BrowserAttempt) => void = postMessage.bind(globalThis)
 let runtime: Runtime
 let compiled: CompiledAnswer | undefined
 
@@ -44,7 +49,7 @@ addEventListener('error', (event) => {
   post(createFailedAttempt(describeEarlyError(message, event.lineno, compiled)))
 })
 
-function runAttempt({ judge, answer, file }: AttemptRequest): Attempt {
+function runAttempt({ judge, answer, file }: AttemptRequest): BrowserAttempt {
   const typeScript = lightconeTypeScript
   Reflect.deleteProperty(globalThis, 'lightconeTypeScript')
   try {

@@ -1,9 +1,9 @@
 import type { BuiltIns } from '../answers/built-ins.ts'
-import type { Attempt as Result } from '../exercises/exercise.ts'
+import type { Attempt } from '../exercises/exercise.ts'
 import type { Judge } from '../exercises/judge.ts'
 
 /** The result of grading a student's answer once. */
-export interface Attempt extends Result {
+export interface BrowserAttempt extends Attempt {
   /** The compiled answer; `null` if it has a syntax error. */
   readonly script: string | null
 }
@@ -27,6 +27,6 @@ export interface AttemptRequest {
 }
 
 /** `found` is the feedback for the student. */
-export function createFailedAttempt(found: string): Attempt {
+export function createFailedAttempt(found: string): BrowserAttempt {
   return { verdict: { passed: false, found, run: null }, printed: [], script: null }
 }

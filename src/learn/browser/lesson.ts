@@ -1,7 +1,7 @@
 import { batch, computed, type ReadonlySignal, signal } from '@preact/signals'
 import type { SiteExercise } from '../exercises/site-parts.ts'
 import { checkAnswer } from './answer-check.ts'
-import type { Attempt } from './attempt.ts'
+import type { BrowserAttempt } from './attempt.ts'
 import type { AttemptRunner } from './attempt-runner.ts'
 import type { AnswerStore } from './storage/answer-store.ts'
 import { findChange } from './text-change.ts'
@@ -15,7 +15,7 @@ export interface Lesson {
   /** The editor's contents. */
   readonly text: ReadonlySignal<string>
   /** The latest attempt. A pass is shown only with the text that passed. */
-  readonly attempt: ReadonlySignal<Attempt | null>
+  readonly attempt: ReadonlySignal<BrowserAttempt | null>
   readonly isRunning: ReadonlySignal<boolean>
   readonly isDone: ReadonlySignal<boolean>
   readonly hintsRevealed: ReadonlySignal<number>
@@ -35,7 +35,7 @@ export function createLesson(
   store: AnswerStore,
   attemptRunner: AttemptRunner,
 ): Lesson {
-  const latest = signal<{ text: string; attempt: Attempt } | null>(null)
+  const latest = signal<{ text: string; attempt: BrowserAttempt } | null>(null)
   const isRunning = signal(false)
   let runCount = 0
   /** The text before and after the current series of deletions, such as by a held Backspace. */

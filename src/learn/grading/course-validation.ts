@@ -68,7 +68,7 @@ export async function validateExercise(
     const selection = part === undefined ? {} : { part }
     const quick = await grade(files, { ...selection, effort: 0 })
     if (quick.passed) return [`${name} accepts the wrong answer '${label}'.`]
-    // Earlier releases named a script's property, and a course may still quote that.
+    // A lecturer's stored course may quote the name of a script's property, which feedback omits.
     const expected = feedback.replace(
       new RegExp(`'?${scriptPropertyName}'?( does not hold:? ?)?`),
       '',
