@@ -67,6 +67,8 @@ const withSources = (mode: string) => ({
     env: {
       // Commands that fail on purpose must not print annotations when the tests run in CI.
       GITHUB_ACTIONS: 'false',
+      // Tests read the pages of failures, also under CI.
+      LIGHTCONE_WRITE_PAGES: '1',
       TMPDIR: temporary,
       TEMP: temporary,
       // Node 20 parses these certificates at each start, and only installations need them.

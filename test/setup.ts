@@ -8,9 +8,6 @@ import { cases } from './cases.ts'
 // A fixed seed keeps the tests deterministic. Set LIGHTCONE_TEST_SEED=$RANDOM to try other cases.
 fc.configureGlobal({ seed: Number(process.env.LIGHTCONE_TEST_SEED ?? 1), numRuns: cases(100) })
 
-// Tests read the pages of failures, also under CI.
-process.env.LIGHTCONE_WRITE_PAGES = '1'
-
 // The first scenario file that a process loads would send the output of all later tests past vitest,
 // to stderr. Only the first redirection has an effect, so make it here and undo it.
 const consoleMethods = { ...console }

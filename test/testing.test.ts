@@ -3,34 +3,34 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { VitestProject } from '../corpus/vitest-project.ts'
+import { VitestProject } from './corpus/vitest-project.ts'
 
 // No name marks it as a credential, so that no filter hides it.
 const marker = 'madeUp7Qx41LmZ'
 
 const scenarios = `
-import { always, defineNode, ms, scenario } from 'lightcone'
-export const complaint = 'cannot reach http://maps/?q=${marker}'
-const create = (boot, holds) => {
-  const node = defineNode('node', { initial: () => ({}), boot })
-  return scenario({ title: 'one', nodes: { n1: node() }, until: ms(1), holds: holds(node) })
-}
-export const passing = create(() => {}, () => [])
-export const throwing = create(() => { throw new Error(complaint) }, () => [])
-export default create(() => {}, (node) => [always('quiet', node, () => complaint)])`
+  import { always, defineNode, ms, scenario } from 'lightcone'
+  export const complaint = 'cannot reach http://maps/?q=${marker}'
+  const create = (boot, holds) => {
+    const node = defineNode('node', { initial: () => ({}), boot })
+    return scenario({ title: 'one', nodes: { n1: node() }, until: ms(1), holds: holds(node) })
+  }
+  export const passing = create(() => {}, () => [])
+  export const throwing = create(() => { throw new Error(complaint) }, () => [])
+  export default create(() => {}, (node) => [always('quiet', node, () => complaint)])`
 
 const tests = `
-import 'lightcone/vitest'
-import { check } from 'lightcone/fast-check'
-import { simulated } from 'lightcone/inline'
-import { expect, test } from 'vitest'
-import violating, { complaint, passing, throwing } from './one.mjs'
-const save = (name) => ({ save: true, corpus: 'corpus/' + name, file: 'one.mjs' })
-const fail = () => { throw new Error(complaint) }
-test('property', () => expect(violating).toUphold({ seeds: 1, ...save('property') }))
-test('handler', () => check(throwing, { runs: 1, seed: 1, ...save('handler') }))
-test('assert', () => check(passing, { runs: 1, seed: 1, assert: fail, ...save('assert') }))
-test('inline', () => simulated({ seeds: 1 }, async () => fail()))`
+  import 'lightcone/vitest'
+  import { check } from 'lightcone/fast-check'
+  import { simulated } from 'lightcone/inline'
+  import { expect, test } from 'vitest'
+  import violating, { complaint, passing, throwing } from './one.mjs'
+  const save = (name) => ({ save: true, corpus: 'corpus/' + name, file: 'one.mjs' })
+  const fail = () => { throw new Error(complaint) }
+  test('property', () => expect(violating).toUphold({ seeds: 1, ...save('property') }))
+  test('handler', () => check(throwing, { runs: 1, seed: 1, ...save('handler') }))
+  test('assert', () => check(passing, { runs: 1, seed: 1, assert: fail, ...save('assert') }))
+  test('inline', () => simulated({ seeds: 1 }, async () => fail()))`
 
 function createProject(): VitestProject {
   const project = new VitestProject()
