@@ -1,7 +1,6 @@
 /** A student's answers as the files that `lightcone learn` creates and `lightcone grade` reads. */
 
 import { strToU8, unzipSync, zipSync } from 'fflate'
-import { decodeText } from '../../corpus/text-encoding.ts'
 import { sortBy } from '../../simulator/data/collections.ts'
 import { type Progress, progressFormat } from '../exercises/progress.ts'
 import type { AnswerStore } from './storage/answer-store.ts'
@@ -104,6 +103,12 @@ export function parseProgress(text: string): Pick<Progress, 'done' | 'hints'> {
   if (typeof hints !== 'object' || hints === null || !Object.values(hints).every(Number.isInteger))
     throw new Error("expected 'hints' to have a number for each exercise")
   return { done, hints }
+}
+
+/** Windows PowerShell's `>` writes UTF-16 with a byte order mark. */
+function decodeText(bytes: Uint8Array): string {
+  const encoding = { '255,254': 'utf-16le', '254,255': 'utf-16be' }[bytes.subarray(0, 2).join()]
+  return new TextDecoder(encoding).decode(bytes)
 }
 
 function requireCourse(progress: Work['progress'][number], names: readonly string[]) {
