@@ -23,8 +23,6 @@ export function getAnswerPath({ name, isLab }: Pick<ExerciseFolder, 'name' | 'is
   return isLab ? `${name}/${ENTRY_FILE}` : `${name}.ts`
 }
 
-export const MAX_FILE_BYTES = FILE_BYTES_MAX
-
 /**
  * Reads a source file with Unix line ends. Returns `null` for anything but a regular file: a link
  * in a submission could point to the teacher's solution. A file that is too large has

@@ -4,9 +4,10 @@ import { isFolder } from '../../corpus/project.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { ENTRY_FILE } from '../answers/answer-expression.ts'
+import { OVERSIZED_TEXT } from '../answers/answer-limits.ts'
 import type { CourseFolder } from './course-folder.ts'
 import { type AnswerFiles, type ExerciseFolder, getAnswerPath } from './exercise-folder.ts'
-import { IGNORED_PATH, readUploads, SOURCE_FILE, ZIP_FILE } from './uploads.ts'
+import { IGNORED_PATH, SOURCE_FILE, Uploads, ZIP_FILE } from './uploads.ts'
 import { WORKSPACE_FOLDER } from './workspace.ts'
 
 const LISTED_PATHS_MAX = 10
@@ -64,12 +65,12 @@ export function readSubmissions(
 
 /** Matches files to exercises. `isWorkspace`: an answer is where only one student's can be. */
 function findAnswers(root: string, course: CourseFolder, exercises: readonly ExerciseFolder[]) {
-  const uploads = readUploads(root)
+  const uploads = new Uploads(root)
   const folders = new Map<ExerciseFolder, string>()
   const answers = new Map<ExerciseFolder, AnswerFiles | Error>()
   const warnings: string[] = []
   let isWorkspace = false
-  const sources = [...uploads.keys()].filter((path) => SOURCE_FILE.test(path))
+  const sources = uploads.listSources()
   const owners = new Map(sources.map((path) => [path, findOwner(path, course)]))
   const unused = new Set(sources.filter((path) => owners.get(path) === undefined))
   for (const exercise of exercises) {
@@ -80,19 +81,22 @@ function findAnswers(root: string, course: CourseFolder, exercises: readonly Exe
     if (isOnlyLab) usualPaths.push(ENTRY_FILE)
     const rank = (path: string) =>
       usualPaths.includes(path) ? usualPaths.indexOf(path) : usualPaths.length + path.length
+    const getPrefix = (entry: string) => entry.slice(0, -ENTRY_FILE.length)
+    const listPaths = (entry: string) =>
+      isLab ? sources.filter((path) => path.startsWith(getPrefix(entry))) : [entry]
+    const entries = sources.filter(
+      (path) =>
+        owners.get(path) === exercise ||
+        (isOnlyLab && unused.has(path) && basename(path) === ENTRY_FILE),
+    )
+    const texts = uploads.read(entries.flatMap(listPaths))
+    for (const path of texts.keys()) unused.delete(path)
     const readFiles = (entry: string) => {
-      const prefix = entry.slice(0, -ENTRY_FILE.length)
-      const paths = isLab ? sources.filter((path) => path.startsWith(prefix)) : [entry]
-      for (const path of paths) unused.delete(path)
-      const toName = (path: string) => (path === entry ? ENTRY_FILE : path.slice(prefix.length))
-      return Object.fromEntries(paths.map((path) => [toName(path), uploads.get(path)]))
+      const toName = (path: string) =>
+        path === entry ? ENTRY_FILE : path.slice(getPrefix(entry).length)
+      return Object.fromEntries(listPaths(entry).map((path) => [toName(path), texts.get(path)]))
     }
-    const [chosen, ...others] = sources
-      .filter(
-        (path) =>
-          owners.get(path) === exercise ||
-          (isOnlyLab && unused.has(path) && basename(path) === ENTRY_FILE),
-      )
+    const [chosen, ...others] = entries
       // Unmodified starter code does not count as an answer.
       .filter((path) => !equal(readFiles(path), start))
       .sort((a, b) => rank(a) - rank(b))
@@ -102,12 +106,13 @@ function findAnswers(root: string, course: CourseFolder, exercises: readonly Exe
     answers.set(exercise, error ?? (files as AnswerFiles))
     folders.set(exercise, join(root, dirname(chosen)))
     isWorkspace ||= usualPaths.includes(chosen)
+    if (files[ENTRY_FILE] === OVERSIZED_TEXT)
+      warnings.push(`cannot read ${chosen}: It is larger than 1 MB.`)
     if (others.length > 0)
       warnings.push(`for ${name}, ${chosen} is graded and not ${others.join(', ')}.`)
   }
-  for (const [path, text] of uploads)
-    if (text instanceof Error)
-      warnings.push(`cannot read ${path || 'the submission'}: ${text.message}`)
+  for (const [path, { message }] of uploads.errors)
+    warnings.push(`cannot read ${path || 'the submission'}: ${message}`)
   if (answers.size === 0) warnings.push('no answer was found.')
   if (answers.size < exercises.length && unused.size > 0)
     warnings.push(`these files are not graded: ${formatPaths([...unused])}.`)

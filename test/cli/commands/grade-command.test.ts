@@ -45,6 +45,7 @@ describe('a course with a lab', { tags: 'slow' }, () => {
     const deep = solution + '{'.repeat(10_000)
     command.write('deep/ann/labs/counter/index.ts', solution)
     command.write('deep/ann/labs/counter/unused.ts', deep)
+    command.write('deep/ann/labs/counter/bundle.js', ' '.repeat(1_000_001))
     command.write('deep/ben/small/count.ts', deep)
     command.write('deep/ben/labs/counter/index.ts', `console.log(1${'+1'.repeat(50_000)})`)
     const { code, out } = await command.run(['grade', 'deep', ...course])

@@ -86,6 +86,33 @@ it('names a misnamed answer first among the many files of a repository', () => {
   expect(warnings).toMatch(/: lightcone-course\/small\/cuont\.ts, mine\.ts, .* and 22 more/)
 })
 
+it('counts only the files that it reads towards a limit', { tags: 'slow' }, () => {
+  const megabyte = new Uint8Array(1_000_000)
+  const many = (folder: string) =>
+    Object.fromEntries(
+      Array.from({ length: 101 }, (_, index) => [`${folder}/${index}.js`, megabyte]),
+    )
+  const files = {
+    'count.ts': strToU8('mine'),
+    'demo.mp4': new Uint8Array(120_000_000),
+    ...many('dist'),
+  }
+  const largeLab = {
+    'count.ts': strToU8('mine'),
+    'counter/index.ts': strToU8('mine'),
+    ...many('counter'),
+  }
+  const folder = write({
+    'ann.zip': zipSync(files, { level: 1 }),
+    'ben.zip': zipSync(largeLab, { level: 1 }),
+  })
+  expect(read(folder).rows).toEqual(
+    ['ann', 'ben'].map((student) => ({ student, answer: 'mine', warnings: '' })),
+  )
+  const [, ben] = readSubmissions(folder, course, course.exercises).submissions
+  expect(String(ben.answers.get(lab))).toContain('100 MB')
+})
+
 it('does not take a class with a loose answer for one student', () => {
   const { rows, strayFiles } = read(write({ 'count.ts': 'loose', 'ann/count.ts': 'mine' }))
   expect([rows, strayFiles]).toMatchObject([[{ student: 'ann' }], ['count.ts']])
