@@ -74,7 +74,7 @@ const withSources = (mode: string) => ({
       // Node 20 parses these certificates at each start, and only installations need them.
       ...(mode !== 'installed' && { NODE_EXTRA_CA_CERTS: '' }),
     },
-    setupFiles: ['test/setup.ts', 'test/real-servers-setup.ts'],
+    setupFiles: ['test/setup.ts', 'config/real-servers-setup.ts'],
     // Coverage is measured only in modules that vitest runs.
     server: { deps: { external: mode === 'coverage' ? [] : [nativeSources] } },
     // vitest does not know what the native sources import.

@@ -7,7 +7,7 @@ import net from 'node:net'
 import tls from 'node:tls'
 import { promisify } from 'node:util'
 import workerThreads from 'node:worker_threads'
-import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { listClients } from '../../../src/inline/real-sockets/clients.ts'
 import {
   enterHermeticMode,
@@ -101,10 +101,11 @@ async function readGreeting(greet: (socket: net.Socket) => void, onListening = (
 }
 
 test('a server gets no connection, even if it has listened before the mode', async () => {
-  const greet = vi.fn((socket) => socket.end('hello'))
+  let greetingCount = 0
+  const greet = (socket) => socket.end(`hello ${++greetingCount}`)
   expect(await readGreeting(greet, () => enterHermeticMode('lightcone/hermetic'))).toBe('')
   expect(await readGreeting(greet)).toBe('')
-  expect(greet).not.toHaveBeenCalled()
+  expect(greetingCount).toBe(0)
 })
 
 test('a connection that was accepted before the mode sends nothing', async () => {
