@@ -111,12 +111,18 @@ export function collectRunData(
   ending: Ending,
 ): RunData {
   const { recorder, eventList, instances, controls, faultCoverage } = components
-  const { hash, history, violations } = ending
+  const { hash, history, violations, late } = ending
   const { faultLog } = components.clusterEvents
   const acceptedFailures = faultLog ? [...faultLog.accepted.values()] : []
   const { now } = eventList
+  const { verdict, isUndecided } = decideVerdict(scenario, components, ending, acceptedFailures)
+  // V8 is slow to add fields to a literal that begins with a spread, which short runs would notice.
   return {
-    ...decideVerdict(scenario, components, ending, acceptedFailures),
+    verdict,
+    ...(isUndecided && { isUndecided }),
+    ...(late.length > 0 && { isLate: true }),
+    violations,
+    properties: listPropertyReports(components, [...acceptedFailures, ...late]),
     events: recorder.events,
     endedAt: now,
     hash,
@@ -136,29 +142,31 @@ export function collectRunData(
 
 function decideVerdict(
   scenario: Scenario,
-  { checker, recorder }: RunComponents,
+  { checker }: RunComponents,
   { isComplete, violations, late }: Ending,
   accepted: readonly AcceptedFailure[],
-): Pick<RunData, 'verdict' | 'isUndecided' | 'isLate' | 'violations' | 'properties'> {
+): { readonly verdict: RunData['verdict']; readonly isUndecided: boolean } {
   const isExcused = late.length > 0 || hasAcceptedViolation(accepted)
   const isDecided = (isComplete || isExcused) && !checker.undecided
   const hasFailed = checker.stopped && !checker.isCompletedEarly
   return {
     verdict: violations.length > 0 ? 'violated' : isDecided ? 'passed' : 'undecided',
-    ...(violations.length > 0 &&
-      scenario.holds.length > 0 &&
-      !isDecided &&
-      !hasFailed && { isUndecided: true }),
-    ...(late.length > 0 && { isLate: true }),
-    violations,
-    properties: checker
-      .report(recorder.events)
-      .map((report) =>
-        [...accepted, ...late].some(({ property }) => property === report.name)
-          ? { ...report, violated: false }
-          : report,
-      ),
+    isUndecided: violations.length > 0 && scenario.holds.length > 0 && !isDecided && !hasFailed,
   }
+}
+
+/** @param excused The violations that do not count. */
+function listPropertyReports(
+  { checker, recorder }: RunComponents,
+  excused: readonly (AcceptedFailure | Violation)[],
+): PropertyReport[] {
+  return checker
+    .report(recorder.events)
+    .map((report) =>
+      excused.some(({ property }) => property === report.name)
+        ? { ...report, violated: false }
+        : report,
+    )
 }
 
 /** Lists the type of each message that has been sent and has not yet arrived. */
