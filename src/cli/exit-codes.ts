@@ -1,3 +1,5 @@
+import type { Verdict } from '../explore/verdict.ts'
+
 /** The abort reason of {@link createInterruptSignal} when standard output was closed. */
 export const STDOUT_CLOSED = 'nobody reads standard output'
 
@@ -19,7 +21,7 @@ export const exitCodes = {
   ok: 0,
   /** A property was violated, or an expected violation did not occur. */
   violated: 1,
-  /** No verdict within the budget or, with --strict, a property was never evaluated. */
+  /** No verdict within the budget, or the runs did not check what the scenario lists. */
   undecided: 2,
   /** Two runs of one seed diverged, or a saved failure replayed differently. */
   nondeterministic: 3,
@@ -34,3 +36,9 @@ export const exitCodes = {
 } as const
 
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes]
+
+export const exitCodesByVerdict: Readonly<Record<Verdict, ExitCode>> = {
+  passed: exitCodes.ok,
+  failed: exitCodes.violated,
+  undecided: exitCodes.undecided,
+}

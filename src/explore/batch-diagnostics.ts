@@ -2,11 +2,11 @@
 // itself, and those that follow from the merged counts.
 
 import { equal } from '../simulator/data/equal.ts'
-import { createNotExercised, type Diagnostic } from '../simulator/kernel/diagnostics.ts'
+import type { Diagnostic } from '../simulator/kernel/diagnostics.ts'
 import { pluralize } from '../simulator/kernel/number-format.ts'
 import { describeUndeclaredLogs } from '../simulator/node/instance/undeclared-logs.ts'
 import { describeUnusedHandlers, listUnusedHandlers } from '../simulator/node/own-handlers.ts'
-import { describeIdleCallback } from '../simulator/simulation/recording/callback-uses.ts'
+import { markMisspeltHandlers } from '../simulator/node/unhandled-message.ts'
 import { planOf } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { listCopyWarnings } from '../simulator/simulation/scenario/validate-scenario.ts'
@@ -15,6 +15,12 @@ import type { Batch } from './batch.ts'
 import { evaluateBatch, listIdleCallbacks } from './batch-verdict.ts'
 import { describeCoverageGaps } from './coverage-gaps.ts'
 import { describeDepartureCount } from './departures/departure-count.ts'
+import {
+  type CoverageScope,
+  describeIdleChecks,
+  describeIdleFaults,
+  describeNotExercised,
+} from './idle-checks.ts'
 import { describeIgnoredMessages } from './ignored-messages.ts'
 import {
   countRuns,
@@ -26,25 +32,33 @@ import {
 import { hasEffectiveFault } from './systematic/call-coverage.ts'
 import { describeUnusedInitialStates } from './unused-initial-states.ts'
 
-/** @param isOfOneProperty Whether the caller has removed the scenario's other properties. */
+export interface BatchScope extends CoverageScope {
+  /** Whether the caller has removed the scenario's other properties. */
+  readonly isOfOneProperty?: boolean | undefined
+}
+
 export function listBatchDiagnostics(
   scenario: Scenario,
   batch: Batch,
-  isOfOneProperty = false,
+  scope: BatchScope = {},
 ): Diagnostic[] {
-  const { asDeclared, notExercised } = evaluateBatch(scenario, batch)
+  const { neverMet } = evaluateBatch(scenario, batch)
+  const unusedHandlers = listUnusedHandlers(batch.handlerUses)
   return [
     ...listCheckDiagnostics(batch),
     ...(batch.departures && batch.failed === 0 ? [describeDepartureCount(batch.departures)] : []),
-    ...listScenarioWarnings(scenario, batch, isOfOneProperty),
-    ...describeNotExercised(batch, [...notExercised, ...listIdleCallbacks(batch)]),
-    ...describeIdleGenerators(scenario, batch),
+    ...markMisspeltHandlers(
+      listScenarioWarnings(scenario, batch, scope.isOfOneProperty),
+      scenario,
+      scope.extent === 'sample' ? [] : unusedHandlers,
+    ),
+    ...describeIdleChecks(scenario, batch, scope),
+    ...describeIdleFaults(scenario, batch, scope),
+    ...describeNotExercised(batch, listIdleCallbacks(batch, ['state'])),
     ...describeIdenticalRuns(scenario, batch),
     // A run ends at its violation.
-    ...(batch.failed + batch.shown.length === 0
-      ? describeUnusedHandlers(listUnusedHandlers(batch.handlerUses))
-      : []),
-    ...(asDeclared ? describeCoverageGaps(scenario, batch.perils) : []),
+    ...(batch.failed + batch.shown.length === 0 ? describeUnusedHandlers(unusedHandlers) : []),
+    ...(neverMet.length > 0 ? describeCoverageGaps(scenario, batch.perils) : []),
   ]
 }
 
@@ -117,37 +131,15 @@ function describeIgnoredViolations({ ignoredViolations = {}, failures }: Batch):
     }))
 }
 
-/**
- * Only a warning, because these runs have harsher faults than seeds: a correct system may need more
- * events or a longer check than its limits allow.
- */
+/** A run that only ended before a liveness deadline is a warning: its faults may have come late. */
 function describeUndecidedRuns(batch: Batch, kind: SearchKind): Diagnostic[] {
   const count = batch[searchTraits[kind].counters.undecided]
   if (!count) return []
   const message = `${count} of ${countRuns(batch, kind)} ${kind} runs reached the limit on events or a checker's budget, or ended before a liveness deadline, and were not fully checked. Raise events, the budget or until; if that does not help, a fault may cause a livelock.`
   // Limits that suit the seeds may be too low for long lists, which deserves only a note.
-  const code = kind === 'long' ? 'not-explored' : 'not-checked'
-  return [{ code, subject: `${kind}-runs`, message }]
-}
-
-/** @param names Properties, callbacks and kinds of fault, as `evaluateBatch` names them. */
-export function describeNotExercised(
-  { properties, callbackUses = {} }: Batch,
-  names: readonly string[],
-): Diagnostic[] {
-  return names.map((name) => {
-    if (Object.hasOwn(callbackUses, name)) return describeIdleCallback(name)
-    if (name === 'serviceFaults()')
-      return createNotExercised(name, 'serviceFaults() or races(), which found no call to fail')
-    return createNotExercised(name, Object.hasOwn(properties, name) ? `'${name}'` : name)
-  })
-}
-
-/** A generator that declares no kinds of fault has no counter that could stay at zero. */
-function describeIdleGenerators({ faults }: Scenario, batch: Batch): Diagnostic[] {
-  return faults.some((source) => 'generate' in source) && Object.keys(batch.faults).length === 0
-    ? [createNotExercised('faults', 'faults (no seed injected any)')]
-    : []
+  if (kind === 'long') return [{ code: 'not-explored', subject: 'long-runs', message }]
+  const warning: Diagnostic = { code: 'not-checked', subject: `${kind}-runs`, message }
+  return [batch.exhaustedSearches?.[kind] ? { ...warning, case: 'unfinished-run' } : warning]
 }
 
 /** Equal hashes show equal events, but a value that a node drew and kept may still differ. */

@@ -1,4 +1,4 @@
-// Compares the results of a batch with what its scenario declares.
+// Compares the results of a batch with what its scenario declares. `verdict.ts` decides what follows.
 
 import type { DistributionVerdict } from '../simulator/checkers/property.ts'
 import { groupBy } from '../simulator/data/collections.ts'
@@ -16,8 +16,6 @@ import { hasEffectiveFault } from './systematic/call-coverage.ts'
 
 /** How a batch compares with what its scenario declares. */
 interface BatchVerdict {
-  /** Whether the scenario passed: every declared expectation was met. */
-  readonly asDeclared: boolean
   /** Required properties that were violated. */
   readonly violated: readonly string[]
   /** Expected violations that no seed produced. */
@@ -26,7 +24,7 @@ interface BatchVerdict {
   readonly notReached: readonly string[]
   /** Properties that were never evaluated, fault kinds never injected, and, if none was, idle conditions. */
   readonly notExercised: readonly string[]
-  /** Warnings about gaps in fault coverage. Empty unless the scenario passed. */
+  /** Warnings about gaps in fault coverage. Empty unless every declared outcome occurred. */
   readonly neverMet: readonly string[]
   /** Results of the statistical properties over all seeds. */
   readonly judgements: Readonly<Record<string, DistributionVerdict>>
@@ -65,7 +63,7 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
   const notInjected = Object.keys(batch.faults).filter(
     (kind) => !batch.faults[kind] && (kind !== 'restart' || expectsRestart),
   )
-  const asDeclared =
+  const meetsExpectations =
     violated.length +
       notShown.length +
       notReached.length +
@@ -73,7 +71,6 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
       batch.undecided ===
     0
   return {
-    asDeclared,
     violated,
     notShown,
     notReached,
@@ -81,11 +78,10 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
       ...notEvaluated,
       ...notInjected.map((kind) => `fault ${kind}`),
       ...(hasIdleServiceFaults(scenario, batch) ? ['serviceFaults()'] : []),
-      // Only warnings: a view may have to stay undefined, and a condition may be idle beside other
-      // faults because the protocol is correct.
+      // A condition may be idle beside other faults because the protocol is correct.
       ...(hasInjectedFault(batch) ? [] : listIdleCallbacks(batch, ['trigger', 'condition'])),
     ],
-    neverMet: asDeclared
+    neverMet: meetsExpectations
       ? describeCoverageGaps(scenario, batch.perils).map(({ message }) => message)
       : [],
     judgements,

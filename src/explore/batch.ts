@@ -97,6 +97,10 @@ export interface Batch extends Tally {
   readonly undecided: number
   /** @internal By property: the runs of searches that violated it beside an expected violation. */
   readonly ignoredViolations?: Readonly<Record<string, number>>
+  /** @internal By kind of search: the undecided runs that reached a limit, not just their end. */
+  readonly exhaustedSearches?: Readonly<Partial<Record<SearchKind, number>>>
+  /** @internal The seeds in which a history was checked, but no operation had completed. */
+  readonly seedsWithoutOperations?: number
   /** What the systematic runs covered, if there were any. */
   readonly callCoverage?: CallCoverage
   /** @internal In how many of the first seeds a variant departed from its base. */
@@ -186,6 +190,9 @@ export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, storesPl
   const undecided = !failed && (run.verdict === 'undecided' || run.isUndecided)
   const hash = new DigestSum()
   hash.add(seed, run.hash)
+  const lacksOperations =
+    run.properties.some(({ type }) => type === 'history') &&
+    !run.history.some(({ outcome }) => outcome === 'ok')
   // The variant that a seed of a swarm draws has its own options.
   const measures = addOperationLatency(run.measures, run.history, scenario.measures)
   return {
@@ -198,6 +205,7 @@ export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, storesPl
     eventsOfGames: 0,
     hash: hash.digest(),
     commonHash: run.hash,
+    ...(lacksOperations && { seedsWithoutOperations: 1 }),
     ...(run.logCandidates && { logCandidates: mergeLogCandidates(run.logCandidates) }),
     faults: run.stats.faults,
     callbackUses: run.callbackUses,
@@ -236,7 +244,7 @@ export function batchFromSearchRun(
   scenario: Scenario,
   empty: Batch,
   kind: SearchKind,
-  { events, faultCoverage, failingRun, isUndecided }: SearchRunResult,
+  { events, faultCoverage, failingRun, isUndecided, isExhausted }: SearchRunResult,
 ): Batch {
   const { counters, storesPlan } = searchTraits[kind]
   return {
@@ -247,6 +255,7 @@ export function batchFromSearchRun(
     [counters.runs]: 1,
     [counters.events]: events,
     [counters.undecided]: Number(isUndecided),
+    ...(isUndecided && isExhausted && { exhaustedSearches: { [kind]: 1 } }),
     perils: faultCoverage,
   }
 }
@@ -264,14 +273,18 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
   // A systematic search that is continued counts its earlier runs too.
   const callCoverage = batches.findLast((batch) => batch.callCoverage)?.callCoverage
   const ignored = batches.map((batch) => batch.ignoredViolations).filter((it) => it !== undefined)
+  const exhausted = batches.flatMap((batch) => batch.exhaustedSearches ?? [])
   const departures = batches.flatMap((batch) => batch.departures ?? [])
   const logCandidates = batches.flatMap((batch) => batch.logCandidates ?? [])
   const commonHash = findCommonHash(batches)
+  const seedsWithoutOperations = sumBy(batches, (batch) => batch.seedsWithoutOperations ?? 0)
   return {
     ...addTallies(...batches),
     passed: sumBy(batches, ({ passed }) => passed),
     undecided: sumBy(batches, ({ undecided }) => undecided),
     ...(ignored.length > 0 && { ignoredViolations: mergeRecords(ignored, sum) }),
+    ...(exhausted.length > 0 && { exhaustedSearches: mergeRecords<number>(exhausted, sum) }),
+    ...(seedsWithoutOperations > 0 && { seedsWithoutOperations }),
     ...(callCoverage && { callCoverage }),
     ...(departures.length > 0 && { departures: addDepartureCounts(departures) }),
     hash: hash.digest(),

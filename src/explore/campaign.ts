@@ -45,6 +45,7 @@ import {
   type SearchStage,
   searchStages,
 } from './run-kinds.ts'
+import { hasReachedLimit } from './run-limits.ts'
 import { createRunOptions, type RunSequence, runToEnd } from './run-sequence.ts'
 import {
   type CampaignRequest,
@@ -259,6 +260,7 @@ export class Campaign implements CampaignResult {
       faultCoverage: run.perils ?? [],
       failingRun: run.verdict === 'violated' ? run : null,
       isUndecided: run.verdict === 'undecided',
+      isExhausted: hasReachedLimit(this.scenario, run),
     })
     return verdict === run.verdict ? run : { ...run, verdict }
   }

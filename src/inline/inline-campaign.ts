@@ -10,6 +10,7 @@ import { evaluateBatch } from '../explore/batch-verdict.ts'
 import { Campaign, type RunExecutor } from '../explore/campaign.ts'
 import { hasAimableFaults } from '../explore/guided/allowed-faults.ts'
 import { formatLongRuns, leaveLateRunUndecided } from '../explore/long-runs.ts'
+import { formatSeedCount } from '../explore/reason-text.ts'
 import { kindsBeforeSeeds, type SearchKind, searchStages } from '../explore/run-kinds.ts'
 import { formatRunName, formatRunSubject, namesSearch } from '../explore/run-name.ts'
 import type { RunSequence } from '../explore/run-sequence.ts'
@@ -20,7 +21,6 @@ import {
   describeSystematicFailure,
   formatCallCoverage,
 } from '../explore/systematic/call-coverage.ts'
-import { formatSeedCount } from '../explore/unmet-expectations.ts'
 import { runForDebugger } from '../runner/debugger/muting.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
@@ -170,7 +170,11 @@ export class InlineCampaign {
     if (isSingleRun) runForDebugger(scenario, this.firstRun!.plan)
     if (this.firstOutput?.length) printOutput(this.firstOutput, new CredentialFilter(scenario))
     this.diagnostics.addUnusedSelectors(campaign.batch, !isSingleRun && !this.limits.isSharded)
-    this.diagnostics.report(campaign.batch, isSingleRun, this.outerProperty)
+    this.diagnostics.report(campaign.batch, {
+      isSingleRun,
+      isSharded: this.limits.isSharded,
+      outerProperty: this.outerProperty,
+    })
     this.requireExpectedFailure()
     const { callCoverage } = campaign.batch
     if (callCoverage?.calls.length || callCoverage?.acceptedFaults)
@@ -439,7 +443,13 @@ export class InlineCampaign {
   /** Fails a test whose properties are unmet across all seeds, or whose runs checked nothing. */
   private requireMeaningfulPass(batch: Batch): void {
     const { scenario, inline, options, runs } = this
-    const problems = listProblemsOfPass(inline, options, batch, runs)
+    const problems = listProblemsOfPass(
+      inline,
+      options,
+      batch,
+      runs,
+      this.outerProperty !== undefined,
+    )
     const isViolated = evaluateBatch(scenario, batch).violated.length > 0
     const fatal = isViolated ? problems : (this.outerProperty?.filterProblems(problems) ?? problems)
     if (fatal.length === 0) return

@@ -9,7 +9,7 @@ import { parseName } from '../simulator/kernel/nearest.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import { scriptPropertyName } from '../simulator/simulation/reactions/script.ts'
 import { listProperties } from '../simulator/simulation/scenario/parameters.ts'
-import { hasProperties, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { findCounterpart, selectVariant } from '../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../simulator/simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../simulator/simulation/simulation.ts'
@@ -59,13 +59,6 @@ export function warnIfNotRebuilt(scenario: Scenario, property: Property): void {
         message: `the given '${property.name}' is not the property that withParameters rebuilt, so it does not see the new values. Pass its name if you meant that one.`,
       },
     ])
-}
-
-/** Says that a scenario lists no property, if so. */
-export function describeMissingProperties(scenario: Scenario): string | null {
-  return hasProperties(scenario)
-    ? null
-    : `'${scenario.title}' has no property, so its runs show only that no handler throws. List properties under holds, or say that this is enough with holds: [noCrash].`
 }
 
 /**

@@ -1,4 +1,5 @@
 import { CredentialFilter } from '../credentials/credential-filter.ts'
+import { type Decision, decideRun } from '../explore/verdict.ts'
 import {
   applyLevels,
   type Diagnostic,
@@ -13,28 +14,42 @@ import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 const printed = { testName: undefined as string | undefined, keys: new Set<string>() }
 
 /**
- * Prints the warnings among a test's diagnostics.
+ * Prints the warnings of a decision, and returns the error of a test that does not pass.
+ * @param problems The messages of its reasons, other than the diagnostics.
  * @param testName Given by a matcher that a test may call in a loop, to print each warning once.
- * @throws Error with the diagnostics whose level is `error`, in its `diagnostics` too.
+ * @returns `null` for a pass. An error has the diagnostics with that level in its `diagnostics`.
+ */
+export function reportDecision(
+  { verdict, diagnostics }: Decision,
+  problems: readonly string[] = [],
+  testName?: string,
+): Error | null {
+  if (testName === undefined || testName !== printed.testName) printed.keys.clear()
+  printed.testName = testName
+  for (const diagnostic of diagnostics) {
+    const key = getDiagnosticKey(diagnostic)
+    if (isErrorLevel(diagnostic) || printed.keys.has(key)) continue
+    printed.keys.add(key)
+    console.warn(formatWithoutCredentials(diagnostic))
+  }
+  if (verdict === 'passed') return null
+  const errors = diagnostics.filter(isErrorLevel)
+  const heading = problems.length > 0 ? problems : ['The test is undecided.']
+  const error = new Error([...heading, ...errors.map(formatWithoutCredentials)].join('\n'))
+  return errors.length > 0 ? Object.assign(error, { diagnostics: errors }) : error
+}
+
+/**
+ * Reports the diagnostics of a check that has found no failure.
+ * @throws Error if one has the level `error`.
  */
 export function reportDiagnostics(
   scenario: Pick<Scenario, 'diagnostics'>,
   diagnostics: readonly Diagnostic[],
   testName?: string,
 ): void {
-  if (testName === undefined || testName !== printed.testName) printed.keys.clear()
-  printed.testName = testName
-  const reported = applyLevels(diagnostics, scenario.diagnostics)
-  for (const diagnostic of reported) {
-    const key = getDiagnosticKey(diagnostic)
-    if (isErrorLevel(diagnostic) || printed.keys.has(key)) continue
-    printed.keys.add(key)
-    console.warn(formatWithoutCredentials(diagnostic))
-  }
-  const errors = reported.filter(isErrorLevel)
-  if (errors.length === 0) return
-  const lines = ['The test is undecided.', ...errors.map(formatWithoutCredentials)]
-  throw Object.assign(new Error(lines.join('\n')), { diagnostics: errors })
+  const error = reportDecision(decideRun(scenario, 'passed', diagnostics), [], testName)
+  if (error !== null) throw error
 }
 
 /** For a test that fails anyway: what its runs emitted may explain the failure. */

@@ -5,10 +5,9 @@ import { createFailureSource } from '../corpus/host.ts'
 import { readRequestedFailure } from '../corpus/inline-failure.ts'
 import { defaultCorpusFolder } from '../corpus/project.ts'
 import type { Batch } from '../explore/batch.ts'
-import { listBatchDiagnostics, listCheckDiagnostics } from '../explore/batch-diagnostics.ts'
-import { evaluateBatch } from '../explore/batch-verdict.ts'
 import { type CampaignPolicy, type CampaignResult, runCampaign } from '../explore/campaign.ts'
 import type { DistinctFailure } from '../explore/distinct-failures.ts'
+import { describeReasons, formatSeedCount } from '../explore/reason-text.ts'
 import { addSchedule } from '../explore/regression/record-schedule.ts'
 import { createFailureRecord } from '../explore/replay/create-failure-record.ts'
 import { isShrunkPlan } from '../explore/replay/failure-record.ts'
@@ -17,7 +16,7 @@ import {
   describeSystematicFailure,
   formatCallCoverage,
 } from '../explore/systematic/call-coverage.ts'
-import { formatSeedCount, listUnmetExpectations } from '../explore/unmet-expectations.ts'
+import { type CampaignScope, decideCampaign, hasReason } from '../explore/verdict.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { identifyFailure } from '../simulator/simulation/properties/failure-identity.ts'
 import type { Plan, Seed } from '../simulator/simulation/scenario/plan.ts'
@@ -25,8 +24,7 @@ import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { announcePlan, colorize, explainFailure } from './explained-failure.ts'
 import type { ReportOptions } from './failure-options.ts'
 import type { Palette } from './palette.ts'
-import { describeMissingProperties } from './property-under-test.ts'
-import { printDiagnostics, reportDiagnostics } from './report-diagnostics.ts'
+import { printDiagnostics, reportDecision } from './report-diagnostics.ts'
 import { findFailingSavedFailure, type ReplayedPlan } from './saved-plans.ts'
 import type { ScenarioLocation } from './scenario-file.ts'
 
@@ -43,8 +41,8 @@ export interface ScenarioTest {
 }
 
 interface TestPolicy extends CampaignPolicy {
-  /** False if the scenario is not the user's, who cannot act on what it leaves unexercised. */
-  readonly warnsOfVacuity?: boolean
+  /** How the runs are judged. */
+  readonly scope?: CampaignScope
   /** False if the test expects a failure, so that the `save` option does not apply. */
   readonly savesFailures?: boolean
 }
@@ -53,6 +51,8 @@ interface TestOutcome {
   readonly verdict: 'passed' | 'violated' | 'undecided'
   /** The properties that single runs violated, if any did. */
   readonly violated?: readonly string[]
+  /** The results of the campaign, if it has passed. */
+  readonly batch?: Batch
   /** Says why the test does not pass. It shrinks a failure, and so may take seconds. */
   readonly text: (palette: Palette) => string
 }
@@ -72,22 +72,29 @@ export function testScenario(test: ScenarioTest, policy: TestPolicy): TestOutcom
   }
   // A test of one property tolerates the errors that the scenario expects, but does not need them.
   const expectations = policy.isOfOneProperty ? { ...scenario, violates: [] } : scenario
-  const unmet = listUnmetExpectations(expectations, result.batch, 'some')
-  const missing = describeMissingProperties(scenario)
-  if (missing !== null) unmet.push(missing)
-  const { violated } = evaluateBatch(scenario, result.batch)
-  const diagnostics =
-    unmet.length === 0 && policy.warnsOfVacuity
-      ? listBatchDiagnostics(scenario, result.batch, policy.isOfOneProperty)
-      : listCheckDiagnostics(result.batch)
+  const { batch } = result
+  const { isOfOneProperty } = policy
+  const decision = decideCampaign(expectations, batch, {
+    ...policy.scope,
+    isOfOneProperty,
+    needsProperty: true,
+  })
   // One test may check several scenarios.
-  const titled = diagnostics.map((it) => ({ ...it, message: `${scenario.title}: ${it.message}` }))
-  if (violated.length === 0) reportDiagnostics(scenario, titled)
-  if (unmet.length === 0) printCallCoverage(scenario, result.batch)
-  return {
-    verdict: violated.length > 0 ? 'violated' : unmet.length > 0 ? 'undecided' : 'passed',
-    text: () => unmet.join('\n'),
+  const diagnostics = decision.diagnostics.map((it) => ({
+    ...it,
+    message: `${scenario.title}: ${it.message}`,
+  }))
+  const problems = describeReasons(expectations, batch, decision)
+  if (hasReason(decision, 'violated', 'outside-bound'))
+    return { verdict: 'violated', text: () => problems.join('\n') }
+  const error = reportDecision({ ...decision, diagnostics }, problems)
+  if (error === null) {
+    printCallCoverage(scenario, batch)
+    return { verdict: 'passed', batch, text: () => '' }
   }
+  // A matcher's own error could not carry the diagnostics.
+  if (hasReason(decision, 'diagnostic')) throw error
+  return { verdict: 'undecided', text: () => error.message }
 }
 
 export function printCallCoverage({ title }: Scenario, { callCoverage }: Batch): void {

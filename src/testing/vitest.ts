@@ -4,7 +4,7 @@ import type { Property } from '../simulator/checkers/property.ts'
 import { watchForStalls } from './stall-notice.ts'
 import { liftTimeoutForDebugger, muteUntilRequestedStep } from './step-debugging.ts'
 import { toHaveExercised } from './vitest/exercised.ts'
-import { toBeLinearizable } from './vitest/linearizable.ts'
+import { type LinearizableMatcherOptions, toBeLinearizable } from './vitest/linearizable.ts'
 import { type Replayable, toReplayIdentically } from './vitest/replay-identically.ts'
 import { type ExplainedOptions, toUphold, type UpholdOptions } from './vitest/uphold.ts'
 
@@ -43,7 +43,7 @@ interface LightconeMatchers {
   /** Asserts that a run's history, or a plain history, is linearizable with respect to `model`. */
   toBeLinearizable: <State, Input, Output>(
     model: Model<State, Input, Output>,
-    options?: ExplainedOptions,
+    options?: LinearizableMatcherOptions,
   ) => MatcherResult<this>
   /**
    * Asserts that a run, a batch or some seed of a scenario reached a `sometimes` property,
@@ -68,4 +68,4 @@ declare module 'vitest' {
 }
 
 export { type TestSuiteOptions, testSuite } from './vitest/test-suite.ts'
-export type { ExplainedOptions, Replayable, UpholdOptions }
+export type { ExplainedOptions, LinearizableMatcherOptions, Replayable, UpholdOptions }

@@ -22,7 +22,7 @@ import { deadlock } from './states/checked-model.ts'
 import { observesBacklogs } from './states/nodes/model-connections.ts'
 import type { Reductions } from './states/transition-system.ts'
 import { type ExhaustedBound, hasUnexpectedViolation } from './termination.ts'
-import { joinUnusedHandlers } from './unused-handlers.ts'
+import { judgeVacuity } from './warnings.ts'
 
 /**
  * The result of model checking a scenario, whose properties are listed in `holds` (must hold),
@@ -161,10 +161,14 @@ export function createVerification(
   }
   const verdict = decideAll()
   const hasPassed = verdict === 'verified' || verdict === 'shown'
-  const found = [...listCopyWarnings(scenario), ...outcome.diagnostics.list()]
+  const emitted = outcome.diagnostics.list()
+  const found = [...listCopyWarnings(scenario), ...emitted]
   if (hasPassed)
     found.push(
-      ...joinUnusedHandlers(outcome.vacuityWarnings, isComplete),
+      ...judgeVacuity(scenario, outcome.vacuityWarnings, emitted, {
+        isComplete,
+        hasOtherCheck: violations.length > 0 || scenario.verify?.mayEnd !== undefined,
+      }),
       ...listUnexplored(scenario, isComplete || violated.has(noCrash.name)),
     )
   if (!hasUnexpected && verdict !== 'undecided')
@@ -176,10 +180,19 @@ export function createVerification(
   const assumptions = assumptionNotes.map(({ subject }) => subject).sort()
   const diagnostics = applyLevels([...found, ...assumptionNotes], scenario.diagnostics)
   const warnings = diagnostics.filter(({ level }) => level !== 'note').map(({ message }) => message)
+  const errors = diagnostics.filter(isErrorLevel)
+  // The subject is a property's name, which a detail may follow.
+  const isInDoubt = (name: string) =>
+    errors.some(({ subject }) => `${subject}/`.startsWith(`${name}/`))
   return {
     ...progress,
-    verdict: hasPassed && diagnostics.some(isErrorLevel) ? 'undecided' : verdict,
-    verdicts: Object.fromEntries(properties.map((name, index) => [name, verdicts[index]!])),
+    verdict: hasPassed && errors.length > 0 ? 'undecided' : verdict,
+    verdicts: Object.fromEntries(
+      properties.map((name, index) => [
+        name,
+        verdicts[index] === 'verified' && isInDoubt(name) ? 'undecided' : verdicts[index]!,
+      ]),
+    ),
     properties,
     exhausted,
     unsettled,

@@ -2,7 +2,13 @@
 
 import { listOriginals } from '../simulator/checkers/parts/part-properties.ts'
 import type { Property } from '../simulator/checkers/property.ts'
+import type { DiagnosticCode } from '../simulator/kernel/diagnostic-codes.ts'
 import { createNotExercised, type Diagnostic } from '../simulator/kernel/diagnostics.ts'
+import { markMisspeltHandlers } from '../simulator/node/unhandled-message.ts'
+import {
+  describeIdleProperties,
+  type IdleCause,
+} from '../simulator/simulation/properties/idle-properties.ts'
 import {
   describeIdleCallback,
   formatCallbackKey,
@@ -11,7 +17,7 @@ import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { selectCheckedVariant } from './requirements.ts'
 import type { TransitionSystem } from './states/transition-system.ts'
 import { listUnansweredCalls } from './unanswered-calls.ts'
-import { listUnusedInShard } from './unused-handlers.ts'
+import { joinUnusedHandlers, listUnusedInShard } from './unused-handlers.ts'
 
 /** Forgets what earlier searches and runs have recorded. */
 export function resetWarnings(scenario: Scenario): void {
@@ -56,6 +62,34 @@ export function listVacuityWarnings(
       createNotExercised('crashes', 'crashes (clients crash only if mayCrash lists them)'),
     )
   return warnings
+}
+
+/**
+ * Applies the rules of campaigns to a search that has found no failure.
+ * @param warnings Those of `listVacuityWarnings` that all shards have in common.
+ * @param emitted What handlers and properties emitted.
+ */
+export function judgeVacuity(
+  scenario: Scenario,
+  warnings: readonly Diagnostic[],
+  emitted: readonly Diagnostic[],
+  { isComplete, hasOtherCheck }: Record<'isComplete' | 'hasOtherCheck', boolean>,
+): Diagnostic[] {
+  const variant = selectCheckedVariant(scenario)
+  const listSubjects = (code: DiagnosticCode) =>
+    warnings.filter((warning) => warning.code === code).map(({ subject }) => subject)
+  const subjects = listSubjects('not-exercised')
+  const idle = new Map<string, IdleCause>()
+  for (const { name } of variant.holds)
+    if (subjects.includes(`${name}/view`)) idle.set(name, 'empty-view')
+    else if (subjects.includes(name)) idle.set(name, 'unexercised')
+  // A search ends once it has shown the expected violations.
+  const extent = isComplete ? 'whole' : 'sample'
+  return [
+    ...joinUnusedHandlers(warnings, isComplete),
+    ...describeIdleProperties(variant.holds, { idle, extent, hasOtherCheck, where: 'the search' }),
+    ...markMisspeltHandlers(emitted, variant, isComplete ? listSubjects('never-ran') : []),
+  ]
 }
 
 /** A property that reads parts records its own usage, apart from that of its original. */

@@ -157,7 +157,6 @@ it('expects a violation only in the variants that list it', () => {
 
 it('reports violated, missing, unreached and unexercised properties', () => {
   expect(evaluateBatch(rolled, combined)).toEqual({
-    asDeclared: false,
     judgements: {},
     open: [],
     violated: ['no six'],

@@ -9,6 +9,7 @@ import {
   searchKinds,
   searchTraits,
 } from '../../src/explore/run-kinds.ts'
+import { decideCampaign } from '../../src/explore/verdict.ts'
 import { listKeys } from '../simulator/kernel/emitted-diagnostics.ts'
 import { createProbe, getKind, runInTasks } from './probe-scenario.ts'
 
@@ -47,6 +48,9 @@ describe.each(searchKinds)('a %s run', (kind) => {
       const warnings = listCheckDiagnostics(batch)
       expect(batch).toMatchObject({ passed: seeds, failed: 0, undecided: 0 })
       expect(listKeys(warnings)).toEqual([undecidedKey])
+      expect(decideCampaign(createSubject('livelock'), batch, { extent: 'sample' }).verdict).toBe(
+        kind === 'long' ? 'passed' : 'undecided',
+      )
       const count = countRuns(batch, kind)
       expect(warnings[0]!.message).toContain(`${count} of ${count} ${kind} runs`)
     })
@@ -92,7 +96,8 @@ it('--check-determinism accepts deterministic runs of every kind', { tags: 'slow
 it('the totals of lightcone run have the runs and the events of every kind', async () => {
   const outcome = await runInTasks(createWithAllKinds(), seedsForAllKinds)
   const { batch } = outcome
-  const totals = formatRunTotals({ scenarios: [outcome], outcomes: [outcome], saved: [] })
+  const decided = { ...outcome, decision: decideCampaign(outcome.scenario, batch) }
+  const totals = formatRunTotals({ scenarios: [outcome], outcomes: [decided], saved: [] })
   for (const kind of searchKinds) expect(totals).toContain(`, ${countRuns(batch, kind)} ${kind}`)
   const events = searchKinds.reduce((sum, kind) => sum + countEvents(batch, kind), batch.events)
   expect(totals).toContain(`(${events.toLocaleString('en-US')} events)`)

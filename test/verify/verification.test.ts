@@ -42,6 +42,8 @@ describe('liveness in run and verify', () => {
       },
     },
   })
+  // One run passes, but a goal that is lost again has not been checked.
+  const relapse = ['passed', 'undecided']
   const isOne = ([{ value }]) => value === 1
   const play = (property, values, { loop, ...parts } = {}) =>
     verdicts({
@@ -54,7 +56,7 @@ describe('liveness in run and verify', () => {
     { values: [1, 0], once: fail, healed: fail, stays: fail },
     { values: [1, 1, 0], once: fail, healed: fail, stays: fail },
     { values: [0, 1, 0], once: pass, healed: fail, stays: fail },
-    { values: [1, 0, 1, 0], once: pass, healed: fail, stays: fail },
+    { values: [1, 0, 1, 0], once: relapse, healed: fail, stays: fail },
     { values: [1, 0, 1], once: pass, healed: pass, stays: pass },
     { values: [1, 1], once: pass, healed: pass, stays: pass },
   ])('agree on the values $values', ({ values, once, healed, stays }) => {
@@ -84,7 +86,7 @@ describe('liveness in run and verify', () => {
     const converge = allEqual(({ value }) => value)
     const parts = { nodes: cluster(2, replica()), holds: [property('converge', replica, converge)] }
     // They are equal for a moment, when one has received the other's value.
-    expect(verdicts(parts)).toEqual(property === eventually ? pass : fail)
+    expect(verdicts(parts)).toEqual(property === eventually ? relapse : fail)
     expect(verdicts({ ...parts, healAt: ms(500) })).toEqual(fail)
   })
 

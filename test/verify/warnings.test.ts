@@ -42,6 +42,9 @@ function search(property, { completes = true, order = 'breadth' } = {}) {
   return [verdict, ...warnings]
 }
 
+const neverExercised = (name) =>
+  expect.stringContaining(`'${name}' was never exercised in the search`)
+
 const outputs = (type) =>
   traceProperty('outputs', {
     memory: () => ({}),
@@ -50,15 +53,15 @@ const outputs = (type) =>
 
 test.for(['breadth', 'depth'])('a property over outputs that never occur (%s)', (order) => {
   expect(search(outputs('added'), { order })).toEqual(['verified'])
-  expect(search(outputs('add'), { order })).toEqual(['verified', "not exercised: 'outputs'"])
+  expect(search(outputs('add'), { order })).toEqual(['undecided', neverExercised('outputs')])
 })
 
 test('a history without a completed read, also after a search that had one', () => {
   const property = linearizable(registerModel())
   expect(search(property)).toEqual(['verified'])
   expect(search(property, { completes: false })).toEqual([
-    'verified',
-    "not exercised: 'linearizability'",
+    'undecided',
+    neverExercised('linearizability'),
   ])
 })
 
@@ -73,14 +76,14 @@ test('transactions that never run', () => {
       holds: [serializable('list-append')],
     }),
   )
-  expect(warnings).toEqual(["not exercised: 'serializable'"])
+  expect(warnings).toEqual([neverExercised('serializable')])
 })
 
 test('a property with a memory that never compares two replicas', () => {
   const create = (updates) => convergent('same', replica, { updates, state: () => 0 })
   expect(search(create(({ values }) => values))).toEqual(['verified'])
   for (const updates of [({ id }) => [id], () => [], () => ({ n1: 0 })])
-    expect(search(create(updates))).toEqual(['verified', "not exercised: 'same'"])
+    expect(search(create(updates))).toEqual(['undecided', neverExercised('same')])
 })
 
 test("a final check that reads an operation's time", () => {
@@ -104,8 +107,8 @@ test.for([
     (set) => JSON.stringify({ set }),
   ])
     expect(search(create(({ values }) => read(values)))).toEqual([
-      'verified',
-      "not exercised: the view of 'view' (always undefined or empty)",
+      'undecided',
+      expect.stringContaining('Its view was always undefined or empty'),
     ])
 })
 
@@ -119,7 +122,7 @@ test('warnings do not depend on earlier runs and searches', () => {
   const create = (nodes) => scenario({ title: 'shared', nodes, until: 1e6, verify: {}, holds })
   simulate(create(cluster(2, replica({}))), { seed: 1 })
   const idle = create({ n1: defineNode('idle', { initial: () => ({}) })() })
-  for (const _ of [1, 2]) expect(verify(idle).warnings).toEqual(["not exercised: 'outputs'"])
+  for (const _ of [1, 2]) expect(verify(idle).warnings).toEqual([neverExercised('outputs')])
 })
 
 const compactor = defineNode('compactor', {
@@ -186,7 +189,7 @@ test.for([
 test.for([
   ['always', always],
   ['eventuallyAlways', eventuallyAlways],
-])('warns of a property whose part is never created: %s', ([, create]) => {
+])('names a property whose part is never created: %s', ([, create]) => {
   const job = defineNode('job', { initial: () => ({}) })
   const jobs = parts('jobs', job)
   const findWarnings = (boot) =>
@@ -199,6 +202,6 @@ test.for([
         holds: [create('done', job, () => true)],
       }),
     ).warnings ?? []
-  expect(findWarnings(() => {})).toEqual(["not exercised: 'done'"])
+  expect(findWarnings(() => {})).toEqual([neverExercised('done')])
   expect(findWarnings((state, ctx) => jobs.add(state, ctx, 'a'))).toEqual([])
 })

@@ -4,18 +4,19 @@ import { formatCommand } from '../../corpus/shell-command.ts'
 import { listRunDiagnostics } from '../../explore/batch-diagnostics.ts'
 import { parseBreakpoint } from '../../explore/replay/breakpoint.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
+import { decideRun } from '../../explore/verdict.ts'
 import { muteBreakpoints } from '../../runner/debugger/muting.ts'
 import { formatExportMessage } from '../../runner/reports/run-export.ts'
 import { runWithFreshState } from '../../runner/threads/thread-task.ts'
 import type { NodeSnapshot, ReplayResult, ReplayTask } from '../../runner/workers/replay-worker.ts'
 import { escapeControlCharacters } from '../../simulator/data/format.ts'
 import { deserialize } from '../../simulator/data/serialize.ts'
-import { applyLevels, formatDiagnostic, isErrorLevel } from '../../simulator/kernel/diagnostics.ts'
+import { formatDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
-import { type ExitCode, exitCodes } from '../exit-codes.ts'
+import { type ExitCode, exitCodes, exitCodesByVerdict } from '../exit-codes.ts'
 import { type ExportOptions, parseExportTarget } from '../options/export-target.ts'
 import { getSeedArgs } from '../options/parameters.ts'
 import { type ReplayTarget, type RunSelectionOptions, selectRun } from '../options/run-selection.ts'
@@ -127,9 +128,13 @@ async function replay(
   const { file, scenario, failure, seed } = target
   const noLongerFails =
     failure && !failure.failsAssertion && until === null && run.verdict === 'passed'
-  const diagnostics = applyLevels(listRunDiagnostics(scenario, run), scenario.diagnostics)
+  // A run that was asked to stop early has done what it should.
+  const outcome = run.verdict === 'undecided' && until !== null ? 'passed' : run.verdict
+  const { verdict, diagnostics } = decideRun(scenario, outcome, listRunDiagnostics(scenario, run))
   const lines = [
-    ...(noLongerFails ? [describePass(failure, run.hash), ...listHostNotes(failure, run)] : []),
+    ...(noLongerFails && verdict === 'passed'
+      ? [describePass(failure, run.hash), ...listHostNotes(failure, run)]
+      : []),
     ...run.violations.flatMap((violation, index) =>
       describeViolation(violation, run.causes[index]),
     ),
@@ -165,9 +170,7 @@ async function replay(
       )
     return exitCodes.nondeterministic
   }
-  if (run.verdict === 'violated') return exitCodes.violated
-  if (diagnostics.some(isErrorLevel)) return exitCodes.undecided
-  return run.verdict === 'undecided' && until === null ? exitCodes.undecided : exitCodes.ok
+  return exitCodesByVerdict[verdict]
 }
 
 /** For `git bisect run`: exits with 0 if the run passes and 1 if it still fails. */
@@ -184,7 +187,11 @@ async function expectPass(
   const target = await selectRun(name, args, options)
   const run = await executeReplay(target, {})
   const { scenario } = target
-  const diagnostics = applyLevels(listRunDiagnostics(scenario, run), scenario.diagnostics)
+  const { verdict, diagnostics } = decideRun(
+    scenario,
+    run.verdict,
+    listRunDiagnostics(scenario, run),
+  )
   for (const diagnostic of diagnostics) console.error(formatDiagnostic(diagnostic))
   console.log(
     [
@@ -193,10 +200,7 @@ async function expectPass(
       ...listHostNotes(target.failure, run),
     ].join('\n'),
   )
-  if (run.verdict === 'violated') return exitCodes.violated
-  return run.verdict === 'passed' && !diagnostics.some(isErrorLevel)
-    ? exitCodes.ok
-    : exitCodes.bisectSkip
+  return verdict === 'undecided' ? exitCodes.bisectSkip : exitCodesByVerdict[verdict]
 }
 
 function executeReplay(

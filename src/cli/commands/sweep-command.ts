@@ -1,13 +1,19 @@
 import { writeFileSync } from 'node:fs'
-import { listBatchDiagnostics } from '../../explore/batch-diagnostics.ts'
-import { evaluateBatch } from '../../explore/batch-verdict.ts'
+import { type Batch, mergeBatches, withoutMetrics } from '../../explore/batch.ts'
+import { hasFewSeeds, selectGaps } from '../../explore/idle-checks.ts'
 import { formatRunName } from '../../explore/run-name.ts'
+import {
+  combineVerdicts,
+  type Decision,
+  decideCampaign,
+  type TolerableReason,
+  type Verdict,
+} from '../../explore/verdict.ts'
 import { LocalWorkers } from '../../runner/campaign/local-workers.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'
 import { runScenarios } from '../../runner/campaign/scenario-runner.ts'
 import { type LoadedScenario, loadSingleScenario } from '../../runner/loader/scenario-loader.ts'
 import {
-  applyLevels,
   formatDiagnostic,
   isErrorLevel,
   type ReportedDiagnostic,
@@ -17,9 +23,14 @@ import { parseName } from '../../simulator/kernel/nearest.ts'
 import { parseTime } from '../../simulator/kernel/time.ts'
 import { renderChartsSvg } from '../../simulator/metrics/chart.ts'
 import { withParameters } from '../../simulator/simulation/scenario/parameters.ts'
-import type { Parameters } from '../../simulator/simulation/scenario/scenario.ts'
+import type { Parameters, Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { formatMessageSuffix } from '../../simulator/trace/violation-text.ts'
-import { createInterruptSignal, type ExitCode, exitCodes } from '../exit-codes.ts'
+import {
+  createInterruptSignal,
+  type ExitCode,
+  exitCodes,
+  exitCodesByVerdict,
+} from '../exit-codes.ts'
 import { requireOutputPath } from '../options/export-target.ts'
 import { parseOptionalJobs } from '../options/jobs.ts'
 import { parseSeeds } from '../options/seeds.ts'
@@ -80,6 +91,8 @@ export async function sweepCommand(name: string, options: SweepCommandOptions): 
   const points: SweepPoint[] = []
   const failures: string[] = []
   const diagnostics: ReportedDiagnostic[] = []
+  const verdicts: Verdict[] = []
+  const batches: Batch[] = []
   try {
     for await (const outcome of runScenarios(variants, {
       workers,
@@ -102,9 +115,11 @@ export async function sweepCommand(name: string, options: SweepCommandOptions): 
         measures: summarizeMetrics(outcome.batch),
       }
       failures.push(...describeFailure(outcome))
+      const { verdict, diagnostics: pointDiagnostics } = decidePoint(outcome)
+      verdicts.push(verdict)
       if (!outcome.complete && outcome.runError === null) continue
+      batches.push(withoutMetrics(outcome.batch))
       points.push(point)
-      const pointDiagnostics = listPointDiagnostics(outcome)
       diagnostics.push(...pointDiagnostics)
       if (options.json) writeJsonLine({ type: 'point', ...point, diagnostics: pointDiagnostics })
     }
@@ -117,6 +132,11 @@ export async function sweepCommand(name: string, options: SweepCommandOptions): 
   const reportText = [...(points.length > 0 ? tables : []), ...failures].join('\n')
   if (options.json) console.error(reportText)
   else console.log(reportText)
+  if (combineVerdicts(verdicts) === 'passed' && !interrupted.aborted) {
+    const whole = decideWhole(variants[0]!.scenario, batches)
+    verdicts.push(whole.verdict)
+    diagnostics.push(...whole.diagnostics.filter(isErrorLevel))
+  }
   for (const diagnostic of diagnostics) console.error(formatDiagnostic(diagnostic))
   const charts = createSweepCharts(points, sweepParameters, metricNames, statistic)
   if (options.export !== undefined) {
@@ -131,8 +151,7 @@ export async function sweepCommand(name: string, options: SweepCommandOptions): 
     console.error(formatReportLink(options.report))
   }
   if (interrupted.aborted) return exitCodes.interrupted
-  if (failures.length > 0) return exitCodes.violated
-  return diagnostics.some(isErrorLevel) ? exitCodes.undecided : exitCodes.ok
+  return exitCodesByVerdict[combineVerdicts(verdicts)]
 }
 
 /** @throws UsageError if no parameter is varied, or one is varied twice. */
@@ -167,34 +186,42 @@ function describeFailure({ file, runError, batch }: ScenarioOutcome): string[] {
   ]
 }
 
-/** A sweep often looks for the point at which a statistic leaves its bound, so that is no failure. */
-function listPointDiagnostics({ file, scenario, batch }: ScenarioOutcome): ReportedDiagnostic[] {
-  const { violated, judgements, notReached } = evaluateBatch(scenario, batch)
+/** A sweep often looks for the point at which a statistic leaves its bound, or a goal is missed. */
+const tolerates: readonly TolerableReason[] = [
+  'outside-bound',
+  'open-statistic',
+  'not-shown',
+  'not-reached',
+  'undecided-runs',
+]
+
+/** One point may exercise nothing, as with a loss of 100%. */
+function decidePoint({ file, scenario, batch, runError, complete }: ScenarioOutcome): Decision {
+  const reasons =
+    runError !== null ? (['run-error'] as const) : complete ? [] : (['stopped'] as const)
   // A sweep measures; it does not search for the faults that break a system.
-  const diagnostics = listBatchDiagnostics(scenario, { ...batch, perils: [] })
-  for (const name of violated)
-    if (name in judgements)
-      diagnostics.push({
-        code: 'hidden-failure',
-        subject: name,
-        message: `'${name}' does not hold.`,
-      })
-  for (const name of notReached)
-    diagnostics.push({
-      code: 'not-exercised',
-      subject: name,
-      message: `no seed reaches '${name}'.`,
-    })
-  if (batch.undecided > 0)
-    diagnostics.push({
-      code: 'not-checked',
-      subject: 'undecided-runs',
-      message: `${batch.undecided} of ${batch.seeds} runs are undecided.`,
-    })
-  return applyLevels(diagnostics, scenario.diagnostics).map((diagnostic) => ({
+  const decision = decideCampaign(
+    scenario,
+    { ...batch, perils: [] },
+    { reasons, tolerates, extent: 'sample' },
+  )
+  const diagnostics = decision.diagnostics.map((diagnostic) => ({
     ...diagnostic,
     message: `with ${formatParameters(file.parameters!)}, ${diagnostic.message}`,
   }))
+  return { ...decision, diagnostics }
+}
+
+/** Whether the points together have checked what the scenario lists. */
+function decideWhole(scenario: Scenario, batches: readonly Batch[]): Decision {
+  const batch = mergeBatches(...batches)
+  // The points repeat the same seeds.
+  const extent = hasFewSeeds(scenario, batches[0]!.seeds) ? 'part' : 'whole'
+  return decideCampaign(
+    scenario,
+    { ...batch, perils: [] },
+    { tolerates, extent, select: selectGaps },
+  )
 }
 
 function formatParameters(parameters: Parameters): string {

@@ -7,7 +7,7 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import { parseTime } from '../../simulator/kernel/time.ts'
 import { createInterruptSignal, type ExitCode, exitCodes } from '../exit-codes.ts'
 import { watchSaves } from '../file-watcher.ts'
-import { parseSeedOptions } from '../options/seeds.ts'
+import { namesOneSeed, parseSeedOptions } from '../options/seeds.ts'
 import { console } from '../output/console.ts'
 import { openInBrowser } from '../pages/browser.ts'
 import { renderErrorPage, renderLoadingPage } from '../pages/ui-error-page.ts'
@@ -52,7 +52,7 @@ export async function uiCommand(name: string, options: UiCommandOptions): Promis
       const stop = AbortSignal.any([interrupted, saveController.signal])
       let isThreadReusable = false
       try {
-        const task: UiTask = { file, seeds, shownSeed }
+        const task: UiTask = { file, seeds, shownSeed, namesOneSeed: namesOneSeed(seeds, options) }
         const result = await runInPool<UiTask, never, UiResult>(() => thread, 'ui-worker', task, {
           stall,
           nodes: [],

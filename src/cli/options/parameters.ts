@@ -2,7 +2,11 @@ import { formatSeedArgument } from '../../explore/run-name.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
 import type { LoadedScenario } from '../../runner/loader/scenario-loader.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import { checkParameters, pinParameters } from '../../simulator/simulation/scenario/parameters.ts'
+import {
+  checkParameters,
+  pinParameters,
+  requireEffectOnNodes,
+} from '../../simulator/simulation/scenario/parameters.ts'
 import type { Parameters } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 
@@ -31,6 +35,7 @@ export function applyParamOptions(
   // Saved failures are replayed on this variant, so reject values for which it cannot be built.
   checkParameters(scenario, parameters)
   try {
+    requireEffectOnNodes(scenario, parameters)
     selectVariant(scenario, { parameters })
   } catch (error) {
     if (error instanceof UsageError)

@@ -28,6 +28,14 @@ export function parseSeedOptions(options: {
   return options.seed === undefined ? parseSeeds(options.seeds) : parseSingleSeed(options.seed)
 }
 
+/** Whether one seed was asked for by its number, as by `--seed 7`, and not by `--seeds 1`. */
+export function namesOneSeed(
+  seeds: SeedRange | null,
+  { seed }: { readonly seed?: string },
+): boolean {
+  return seed !== undefined || (seeds !== null && seeds.first === seeds.last && seeds.first !== 1)
+}
+
 /**
  * Parses `--seed` into a range of one.
  * @throws UsageError if it is not an integer.

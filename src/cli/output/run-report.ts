@@ -7,7 +7,6 @@ import { formatCommand } from '../../corpus/shell-command.ts'
 import { addTallies } from '../../explore/batch.ts'
 import { countEvents, countRuns, searchKinds } from '../../explore/run-kinds.ts'
 import { formatCallCoverage } from '../../explore/systematic/call-coverage.ts'
-import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'
 import type { LoadedScenario } from '../../runner/loader/scenario-loader.ts'
 import { sumBy } from '../../simulator/data/collections.ts'
 import type { DiagnosticCode } from '../../simulator/kernel/diagnostic-codes.ts'
@@ -17,15 +16,15 @@ import { getMessage, hasOwnMessage } from '../../simulator/trace/violation-text.
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
 import type { TestResult } from '../reporters/test-result.ts'
 import { formatMark } from './colors.ts'
-import { formatDiagnostics, listDiagnostics } from './diagnostic-report.ts'
 import { formatMetricsReport, formatStatisticalProblems } from './metrics-report.ts'
 import {
+  type DecidedOutcome,
   formatCoverageReport,
+  formatDiagnostics,
   formatResult,
   formatStatusCounts,
   formatStrictReport,
   formatVerdictTable,
-  getReportedStatus,
   groupRows,
   type TableOptions,
 } from './verdict-table.ts'
@@ -34,7 +33,9 @@ import {
 export interface RunReport extends TableOptions {
   /** The scenarios that were to run; an interrupted run has fewer outcomes. */
   readonly scenarios: readonly LoadedScenario[]
-  readonly outcomes: readonly ScenarioOutcome[]
+  readonly outcomes: readonly DecidedOutcome[]
+  /** The saved failures that were replayed first. */
+  readonly saved: readonly SavedOutcome[]
   /** For each outcome, the lines about its failing seeds. */
   readonly failures: readonly (readonly string[])[]
   /** The files among the saved failures that could not be parsed. */
@@ -46,7 +47,7 @@ export interface RunReport extends TableOptions {
 
 /** Formats everything but the summary. */
 export function formatRunDetails(report: RunReport): string {
-  const { outcomes, failures, saved, unreadable, strict, verbose, code } = report
+  const { outcomes, failures, saved, unreadable, verbose, code } = report
   return [
     formatSavedReport(saved, unreadable),
     ...outcomes.map((outcome, row) => [...failures[row]!, ...formatStatisticalProblems(outcome)]),
@@ -58,7 +59,7 @@ export function formatRunDetails(report: RunReport): string {
     ),
     verbose ? formatMetricsReport(outcomes) : [],
     [...splitWarnings(report).shown, ...outcomes.flatMap(formatCoverageReport)],
-    strict && code === exitCodes.undecided ? formatStrictReport(outcomes) : [],
+    code === exitCodes.undecided ? formatStrictReport(outcomes) : [],
   ]
     .map(joinLines)
     .filter((section) => section !== '')
@@ -67,7 +68,7 @@ export function formatRunDetails(report: RunReport): string {
 
 export function formatRunTotals(report: RunReport): string {
   const { scenarios, outcomes, saved, verbose } = report
-  const statuses = outcomes.map((outcome) => getReportedStatus(outcome, report))
+  const statuses = outcomes.map(({ decision }) => decision.verdict)
   const batches = outcomes.map(({ batch }) => batch)
   const total = {
     ...addTallies(...batches),
@@ -102,7 +103,7 @@ function splitWarnings(report: RunReport): { shown: string[]; hidden: ReportedDi
   const [shown, hidden]: [string[], ReportedDiagnostic[]] = [[], []]
   for (const row of groupRows(report.outcomes, report))
     for (const outcome of row)
-      for (const diagnostic of listDiagnostics(outcome))
+      for (const diagnostic of outcome.decision.diagnostics)
         if (report.verbose || isShownByDefault(diagnostic, row.length === 1))
           shown.push(...formatDiagnostics(outcome, [diagnostic]))
         else hidden.push(diagnostic)
@@ -139,12 +140,12 @@ export function listTestResults(report: RunReport): TestResult[] {
       ...formatStatisticalProblems(outcome),
       ...formatDiagnostics(
         outcome,
-        listDiagnostics(outcome).filter((diagnostic) => isShownByDefault(diagnostic, true)),
+        outcome.decision.diagnostics.filter((diagnostic) => isShownByDefault(diagnostic, true)),
       ),
     ])
-    const status = getReportedStatus(outcome, report)
+    const status = outcome.decision.verdict
     const elapsedMs = report.elapsedMs[row]
-    return { name, path, status, summary: formatResult(outcome, report), details, elapsedMs }
+    return { name, path, status, summary: formatResult(outcome), details, elapsedMs }
   })
   const createRunError = (name: string, summary: string): TestResult => ({
     name,

@@ -1,13 +1,18 @@
 // Formats each scenario's result for `run`. A scenario lists the properties that must hold
 // (`holds`) and those expected to fail (`violates`), and `batch` aggregates its runs.
 
-import { hasExpectedOutcome, isInconclusive, type SavedOutcome } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { type Batch, type Failure, firstFailures } from '../../explore/batch.ts'
 import { evaluateBatch } from '../../explore/batch-verdict.ts'
 import { formatRunName } from '../../explore/run-name.ts'
+import { type Decision, hasReason, type Reason } from '../../explore/verdict.ts'
 import type { ScenarioOutcome } from '../../runner/campaign/parallel-campaign.ts'
 import { appendTo, sumBy } from '../../simulator/data/collections.ts'
+import {
+  formatDiagnostic,
+  formatErrorKeys,
+  type ReportedDiagnostic,
+} from '../../simulator/kernel/diagnostics.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
@@ -15,16 +20,13 @@ import { hasProperties } from '../../simulator/simulation/scenario/scenario.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { getSeedArgs } from '../options/parameters.ts'
 import { colorize, formatMark, STATUS_COLORS, type Status } from './colors.ts'
-import { hasErrorDiagnostic, isVacuous } from './diagnostic-report.ts'
 import { quoteNames } from './quote.ts'
 
+export interface DecidedOutcome extends ScenarioOutcome {
+  readonly decision: Decision
+}
+
 export interface TableOptions {
-  /** The saved failures that were replayed first. */
-  readonly saved: readonly SavedOutcome[]
-  /**
-   * Whether a scenario is undecided if a fault was never injected or a property never evaluated.
-   */
-  readonly strict: boolean
   /** Whether to list every scenario, metric and warning. */
   readonly verbose: boolean
 }
@@ -41,17 +43,17 @@ export function formatStatusCounts(statuses: readonly Status[], total: number): 
 
 /** Formats one line for each row of {@link groupRows}. */
 export function formatVerdictTable(
-  outcomes: readonly ScenarioOutcome[],
+  outcomes: readonly DecidedOutcome[],
   options: TableOptions,
 ): string[] {
   const cells = groupRows(outcomes, options).map((row) => {
     const first = row[0]!
     const seeds = sumBy(row, ({ batch }) => batch.seeds)
     return {
-      status: getReportedStatus(first, options),
+      status: first.decision.verdict,
       name: row.length === 1 ? first.file.name : getFolder(first),
       seeds: pluralize(seeds, 'seed'),
-      text: row.length === 1 ? formatResult(first, options) : formatFolderResult(row),
+      text: row.length === 1 ? formatResult(first) : formatFolderResult(row),
     }
   })
   const nameWidth = Math.max(...cells.map(({ name }) => name.length))
@@ -67,13 +69,12 @@ export function formatVerdictTable(
  * A scenario that checks no property keeps its row, which says so.
  */
 export function groupRows(
-  outcomes: readonly ScenarioOutcome[],
+  outcomes: readonly DecidedOutcome[],
   options: TableOptions,
-): ScenarioOutcome[][] {
-  const rows = new Map<string | ScenarioOutcome, ScenarioOutcome[]>()
-  const statuses = outcomes.map((outcome) => getReportedStatus(outcome, options))
+): DecidedOutcome[][] {
+  const rows = new Map<string | DecidedOutcome, DecidedOutcome[]>()
   for (const status of ['failed', 'undecided', 'passed'])
-    for (const outcome of outcomes.filter((_, index) => statuses[index] === status)) {
+    for (const outcome of outcomes.filter(({ decision }) => decision.verdict === status)) {
       const collapses = status === 'passed' && !options.verbose && hasProperties(outcome.scenario)
       const key = (collapses && getFolder(outcome)) || outcome
       appendTo(rows, key, outcome)
@@ -91,63 +92,15 @@ function formatFolderResult(row: readonly ScenarioOutcome[]): string {
   return `${row.length} scenarios${expected > 0 ? ` (${pluralize(expected, 'expected failure')})` : ''}`
 }
 
-/**
- * A scenario passes only if all its runs finished, and they and its saved failures had the expected
- * results.
- */
-export function getStatus(outcome: ScenarioOutcome, saved: readonly SavedOutcome[]): Status {
-  const { scenario, batch, runError, complete } = outcome
-  const verdict = evaluateBatch(scenario, batch)
-  const unexpected = findUnexpected(outcome, saved)
-  if (runError !== null || verdict.violated.length > 0 || !unexpected.every(isInconclusive))
-    return 'failed'
-  if (!complete || batch.undecided + verdict.open.length > 0) return 'undecided'
-  if (!verdict.asDeclared) return 'failed'
-  return unexpected.length > 0 || hasErrorDiagnostic(outcome) ? 'undecided' : 'passed'
-}
-
-function findUnexpected({ file }: ScenarioOutcome, saved: readonly SavedOutcome[]): SavedOutcome[] {
-  return saved.filter((entry) => entry.scenario === file.name && !hasExpectedOutcome(entry))
-}
-
-/** Like {@link getStatus}, but under `--strict` a vacuous pass is undecided. */
-export function getReportedStatus(
-  outcome: ScenarioOutcome,
-  { saved, strict }: TableOptions,
-): Status {
-  const status = getStatus(outcome, saved)
-  return status === 'passed' && strict && isVacuous(outcome) ? 'undecided' : status
-}
-
 /** Describes a scenario's result in one line. */
-export function formatResult(outcome: ScenarioOutcome, { saved }: TableOptions): string {
-  const { scenario, batch, runError, complete, skippedSeeds } = outcome
-  const unexpectedSaved = findUnexpected(outcome, saved).length
+export function formatResult(outcome: DecidedOutcome): string {
+  const { scenario, batch, runError, decision } = outcome
   if (runError?.type === 'difference')
     return `${formatRunName(runError.seed)} is nondeterministic: ${runError.sentence}`
   if (runError !== null) return `${formatRunName(runError.seed)}: ${runError.sentence}`
+  const parts = new Set(decision.reasons.map((reason) => formatReason(reason, outcome)))
+  if (parts.size > 0) return [...parts].join('; ')
   const verdict = evaluateBatch(scenario, batch)
-  const parts: string[] = []
-  // A sample that ends at a failure cannot decide a statistical property.
-  const isDecided = (name: string) => !skippedSeeds || !Object.hasOwn(verdict.judgements, name)
-  const [violated, open] = [verdict.violated.filter(isDecided), verdict.open.filter(isDecided)]
-  if (violated.length > 0)
-    parts.push(
-      `violated ${quoteNames(violated)}${batch.failed > 0 ? ` (${pluralize(batch.failed, 'run')})` : ''}`,
-    )
-  if (batch.undecided > 0) parts.push(`${batch.undecided} undecided`)
-  if (open.length > 0) parts.push(`not decided: ${quoteNames(open)}`)
-  if (complete && verdict.notShown.length > 0)
-    parts.push(`no seed violates ${quoteNames(verdict.notShown)}, which is expected to fail`)
-  if (complete && verdict.notReached.length > 0)
-    parts.push(`no seed reaches ${quoteNames(verdict.notReached)}`)
-  if (unexpectedSaved > 0)
-    parts.push(
-      `${unexpectedSaved} saved ${unexpectedSaved === 1 ? 'failure does' : 'failures do'} not pass`,
-    )
-  if (hasErrorDiagnostic(outcome)) parts.push('a diagnostic is an error')
-  if (skippedSeeds) parts.push(`to run all seeds, add --seeds ${batch.seeds + skippedSeeds}`)
-  else if (!complete) parts.push('stopped')
   const statisticalViolations = scenario.violates
     .map(({ name }) => name)
     .filter((name) => verdict.judgements[name]?.answer === 'violated')
@@ -155,7 +108,6 @@ export function formatResult(outcome: ScenarioOutcome, { saved }: TableOptions):
     ...batch.shown.map(({ property }) => property),
     ...statisticalViolations,
   ]
-  if (parts.length > 0) return parts.join('; ')
   if (!hasProperties(scenario))
     return 'no property is checked, only that no handler throws; list properties under holds'
   const holdingCount = scenario.holds.length
@@ -165,11 +117,53 @@ export function formatResult(outcome: ScenarioOutcome, { saved }: TableOptions):
     : `expected failure: ${quoteNames(expectedViolations)}${holdingCount > 0 ? `; ${holds}` : ''}`
 }
 
-/**
- * Explains why `--strict` rejected a run that otherwise passed. Empty if everything was exercised.
- */
-export function formatStrictReport(outcomes: readonly ScenarioOutcome[]): string[] {
-  const vacuous = outcomes.filter(isVacuous).length
+function formatReason({ type, names }: Reason, outcome: DecidedOutcome): string {
+  const { batch, skippedSeeds, decision } = outcome
+  switch (type) {
+    case 'run-error':
+      return 'a run did not finish'
+    case 'violated':
+      return `violated ${quoteNames(names)}${batch.failed > 0 ? ` (${pluralize(batch.failed, 'run')})` : ''}`
+    case 'outside-bound':
+      return `violated ${quoteNames(names)}`
+    case 'undecided-runs':
+      return `${batch.undecided} undecided`
+    case 'open-statistic':
+      return `not decided: ${quoteNames(names)}`
+    case 'not-shown':
+      return `no seed violates ${quoteNames(names)}, which is expected to fail`
+    case 'not-reached':
+      return `no seed reaches ${quoteNames(names)}`
+    case 'saved-failure':
+    case 'undecided-saved-failure': {
+      const count = decision.reasons.filter((reason) =>
+        reason.type.endsWith('saved-failure'),
+      ).length
+      return `${count} saved ${count === 1 ? 'failure does' : 'failures do'} not pass`
+    }
+    case 'stopped':
+      return skippedSeeds
+        ? `to run all seeds, add --seeds ${batch.seeds + skippedSeeds}`
+        : 'stopped'
+    case 'no-property':
+      return 'no property is checked'
+    case 'diagnostic':
+      return formatErrorKeys(decision.diagnostics)
+    case 'strict':
+      return 'something was not exercised'
+  }
+}
+
+export function formatDiagnostics(
+  { file }: ScenarioOutcome,
+  diagnostics: readonly ReportedDiagnostic[],
+): string[] {
+  return diagnostics.map((diagnostic) => `${file.name}: ${formatDiagnostic(diagnostic)}`)
+}
+
+/** Explains why `--strict` rejected a run that otherwise passed. Empty if it did not. */
+export function formatStrictReport(outcomes: readonly DecidedOutcome[]): string[] {
+  const vacuous = outcomes.filter(({ decision }) => hasReason(decision, 'strict')).length
   return vacuous === 0
     ? []
     : [

@@ -11,6 +11,7 @@ import { drawParameters, selectVariant } from '../../simulator/simulation/scenar
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { listPaths } from '../checked-runs.ts'
+import { hasReachedLimit } from '../run-limits.ts'
 import { formatGuidedSeed, parseGuidedRunNumber } from '../run-name.ts'
 import { AllowedFaults, hasAimableFaults, hasMovableFaults } from './allowed-faults.ts'
 import { restrictPins } from './allowed-pins.ts'
@@ -22,8 +23,9 @@ import { profileSeed, profileTraffic } from './strategy/traffic-profile.ts'
 /** The outcome of a guided run. */
 export interface GuidedRunResult {
   readonly events: number
-  /** Whether it reached the limit on events, or a checker ran out of budget. */
   readonly isUndecided: boolean
+  /** Whether it reached the limit on events, or a checker ran out of budget. */
+  readonly isExhausted: boolean
   readonly paths: readonly string[]
   /** Fault coverage, if requested. */
   readonly faultCoverage: readonly FaultCoveragePoint[]
@@ -101,6 +103,7 @@ export class GuidedSearch {
     const result = {
       events: run.events,
       isUndecided: run.verdict === 'undecided',
+      isExhausted: hasReachedLimit(scenario, run),
       paths: listPaths(run),
       faultCoverage: run.perils ?? [],
       failingRun: null,

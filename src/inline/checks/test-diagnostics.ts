@@ -1,17 +1,15 @@
 import type { Batch } from '../../explore/batch.ts'
-import {
-  listBatchDiagnostics,
-  listReplayDiagnostics,
-  listSkippedDistributions,
-} from '../../explore/batch-diagnostics.ts'
+import { listSkippedDistributions } from '../../explore/batch-diagnostics.ts'
+import { decide } from '../../explore/verdict.ts'
 import { fromKeys, getOrCreate } from '../../simulator/data/collections.ts'
 import { type Diagnostic, DiagnosticSet } from '../../simulator/kernel/diagnostics.ts'
 import type { AcceptedFailure } from '../../simulator/simulation/faults/fault-log.ts'
-import { reportDiagnostics } from '../../testing/report-diagnostics.ts'
+import { reportDecision } from '../../testing/report-diagnostics.ts'
 import type { OuterProperty } from '../generated/outer-property.ts'
 import type { InlineScenario } from '../inline-scenario.ts'
 import type { RunState } from '../run/run-state.ts'
 import type { AssertionCoverage } from './assertion-coverage.ts'
+import { decideTest } from './vacuous-pass.ts'
 
 export const skippedCleanupNote: Diagnostic = {
   code: 'not-explored',
@@ -41,6 +39,12 @@ export type RunChecks = Pick<RunState, (typeof checkFields)[number]>
 
 export function readChecks(state: RunState): RunChecks {
   return fromKeys(checkFields, (field) => state[field]) as RunChecks
+}
+
+interface TestScope {
+  readonly isSingleRun: boolean
+  readonly isSharded: boolean
+  readonly outerProperty: OuterProperty | undefined
 }
 
 /** Collects the diagnostics of an inline test's runs, and reports them when the test ends. */
@@ -100,8 +104,8 @@ export class TestDiagnostics {
       })
   }
 
-  /** @throws Error if the option `diagnostics` makes one an error. */
-  report(batch: Batch, isSingleRun: boolean, outerProperty?: OuterProperty): void {
+  /** @throws Error if a diagnostic leaves the test undecided. */
+  report(batch: Batch, { isSingleRun, isSharded, outerProperty }: TestScope): void {
     const { inline, found } = this
     const { scenario } = inline
     if (batch.failed === 0) this.addUncheckedCode()
@@ -110,17 +114,23 @@ export class TestDiagnostics {
     if (hasCommands && !hasRunCommand && batch.failed === 0) found.add(idleCommandsNote)
     if (hiddenFailure)
       found.add({ code: 'hidden-failure', subject: 'assertion', message: hiddenFailure })
-    const listDiagnostics = isSingleRun ? listReplayDiagnostics : listBatchDiagnostics
-    const all = [
+    const own = [
       ...found.list(),
       ...(batch.failed === 0 ? inline.listFakeWarnings() : []),
       ...(isSingleRun ? listSkippedDistributions(scenario) : []),
-      // A run that fails as expected ends before it has exercised everything.
-      ...listDiagnostics(scenario, batch).filter(
-        ({ code }) => batch.failed === 0 || code !== 'not-exercised',
-      ),
     ]
-    reportDiagnostics(scenario, outerProperty?.filterDiagnostics(all) ?? all)
+    // A run that fails as expected ends before it has exercised everything.
+    const counts = (diagnostic: Diagnostic) =>
+      batch.failed === 0 || diagnostic.code !== 'not-exercised' || own.includes(diagnostic)
+    const { diagnostics } = decideTest(scenario, batch, {
+      extent: isSharded || outerProperty ? 'sample' : 'whole',
+      isReplay: isSingleRun,
+      diagnostics: own,
+      select: (all) => outerProperty?.filterDiagnostics(all.filter(counts)) ?? all.filter(counts),
+    })
+    // The other reasons have been thrown, or are the failure that the test expects.
+    const error = reportDecision(decide([], diagnostics))
+    if (error !== null) throw error
   }
 
   /** A shard, or a budget that has left faults out, may not have tried the faults of a selector. */

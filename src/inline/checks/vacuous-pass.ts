@@ -1,8 +1,11 @@
 import type { Batch } from '../../explore/batch.ts'
+import { selectGaps } from '../../explore/idle-checks.ts'
+import { describeReasons, formatSeedCount } from '../../explore/reason-text.ts'
 import { hasEffectiveFault } from '../../explore/systematic/call-coverage.ts'
 import { isBetweenNodes } from '../../explore/systematic/call-sites.ts'
-import { formatSeedCount, listUnmetExpectations } from '../../explore/unmet-expectations.ts'
+import { type CampaignScope, type Decision, decideCampaign } from '../../explore/verdict.ts'
 import { failsCalls } from '../../simulator/faults/service-faults.ts'
+import { formatDiagnostic, isErrorLevel } from '../../simulator/kernel/diagnostics.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
@@ -13,16 +16,25 @@ import type { SimulatedOptions } from '../simulated-options.ts'
 /**
  * Lists the reasons why a test must not pass, although none of its runs has failed.
  * @param runs Those of the seeds.
+ * @param isOneInput Whether a fast-check property runs the test for each of many inputs.
  */
 export function listProblemsOfPass(
   inline: InlineScenario,
   options: SimulatedOptions,
   batch: Batch,
   runs: readonly Run[],
+  isOneInput: boolean,
 ): string[] {
   const { scenario } = inline
-  const holds = scenario.holds.filter(({ name }) => name !== terminationName)
-  const problems = listUnmetExpectations({ ...scenario, holds }, batch, 'some')
+  // An error among the diagnostics follows when the test ends, unless this is one input of many.
+  const decision = decideTest(scenario, batch, {
+    extent: isOneInput ? 'part' : 'sample',
+    select: selectGaps,
+  })
+  const problems = [
+    ...describeReasons(scenario, batch, decision),
+    ...decision.diagnostics.filter(isErrorLevel).map(formatDiagnostic),
+  ]
   problems.push(...inline.getObservations().idleFaults.describe(runs.length))
   const hasTimedFaults = runs.some(({ plan }) =>
     selectVariant(scenario, plan).faults.some((source) => 'at' in source || 'generate' in source),
@@ -55,6 +67,14 @@ export function listProblemsOfPass(
       `The option operations returned an empty list in all ${formatSeedCount(runs.length)}.`,
     )
   return problems
+}
+
+/** Every run exercises the property that the body ends, so it does not count as a check. */
+export function decideTest(scenario: Scenario, batch: Batch, scope: CampaignScope): Decision {
+  const holds = scenario.holds.filter(({ name }) => name !== terminationName)
+  // `listProblemsOfPass` has its own rule for the faults of calls.
+  const mayLackFaults = scenario.faults.some(failsCalls)
+  return decideCampaign({ ...scenario, holds }, batch, { mayLackFaults, ...scope })
 }
 
 /** A test with a fake or several nodes is about their calls, so delays of their own work do not count. */

@@ -89,7 +89,10 @@ export function repair<A = Answer>(options: RepairOptions<A>): Exercise<A> {
 const maxStates = 200_000
 
 function modelCheck(scenario: Scenario, runs: number, grading: Grading): Verdict {
-  const search = verify(scenario, { bounds: { states: maxStates, ...scenario.verify } })
+  const search = verify(
+    { ...scenario, diagnostics: 'off' },
+    { bounds: { states: maxStates, ...scenario.verify } },
+  )
   const [violation] = search.violations
   if (violation === undefined) {
     const extent = search.verdict === 'verified' ? 'an exhaustive search' : 'a partial search'

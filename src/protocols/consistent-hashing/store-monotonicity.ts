@@ -14,6 +14,7 @@ import {
   toViolationMessage,
   type WatchedNodes,
 } from '../../simulator/checkers/property.ts'
+import { shippedList } from '../../simulator/checkers/shipped-list.ts'
 import { getField, setField } from '../../simulator/data/kind.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { preferenceList } from './preference-list.ts'
@@ -137,8 +138,8 @@ function findServedView(
  * The store's internal invariants. A violation is reported at the faulty step, before a client
  * could notice it.
  */
-export const storeInvariants: readonly Property[] = [
+export const storeInvariants: readonly Property[] = shippedList('storeInvariants', [
   noReadQuorumIsStale,
   storesGoForwards,
   nodesServeOnlyAfterTransfer,
-]
+])

@@ -9,6 +9,7 @@ import { withHealthCheck } from '../../simulator/checkers/healthy-nodes.ts'
 import { linearizable } from '../../simulator/checkers/linearizable.ts'
 import { register } from '../../simulator/checkers/models/register.ts'
 import type { CheckResult, Property } from '../../simulator/checkers/property.ts'
+import { shippedList } from '../../simulator/checkers/shipped-list.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { getField } from '../../simulator/data/kind.ts'
 import { type MembershipService, membershipService } from './membership-service.ts'
@@ -234,16 +235,19 @@ function findMisplacedKey(
 export const registersLinearizable = linearizable(register())
 
 /** The store's safety properties. */
-export const storeSafety: readonly Property[] = [
+export const storeSafety: readonly Property[] = shippedList('storeSafety', [
   registersLinearizable,
   noAcknowledgedStoreWriteLost,
   replicationFactorKept,
   sameMembersPlaceAlike,
   movementBounded,
   loadSpreadWithinBound,
-]
+])
 
 /** The store's liveness properties, checked once faults stop. Clients have their own. */
 export function storeLiveness(options: EventuallyOptions = {}): readonly Property[] {
-  return [allReachTheLastView(options), everyKeyOnItsReplicas(options)]
+  return shippedList('storeLiveness', [
+    allReachTheLastView(options),
+    everyKeyOnItsReplicas(options),
+  ])
 }

@@ -8,6 +8,7 @@ import {
   filterByKind,
   type Property,
 } from '../../simulator/checkers/property.ts'
+import { shippedList } from '../../simulator/checkers/shipped-list.ts'
 import { fingerprint } from '../../simulator/data/fingerprint.ts'
 import type { NodeKind } from '../../simulator/node/context.ts'
 import { type Acceptor, acceptor } from './acceptor.ts'
@@ -46,12 +47,12 @@ function createRuleProperties(
   acceptorQuorums: Deciders,
 ): readonly Property[] {
   checkDeciders(acceptorQuorums, 'the acceptors of paxosRules() or paxosRulesOfRoles()')
-  return [
+  return shippedList('createRuleProperties', [
     ballotsIncrease(proposers),
     majorityPromisesFirst(proposers, acceptors, acceptorQuorums),
     acceptedValuesAreKept(acceptors, acceptorQuorums),
     onlyChosenIsLearned(acceptors, learners, acceptorQuorums),
-  ]
+  ])
 }
 
 /** A proposer's ballots only increase, also across its restarts (§2.5). */
@@ -153,10 +154,10 @@ function onlyChosenIsLearned(
  */
 export function paxosInvariants(acceptors: Deciders): readonly Property[] {
   checkDeciders(acceptors, 'paxosInvariants(acceptors)')
-  return [
+  return shippedList('paxosInvariants', [
     paxosAgreement,
     paxosPromisesKept,
     oneValueChosenByPaxos(acceptors),
     ...paxosRules(acceptors),
-  ]
+  ])
 }

@@ -10,6 +10,7 @@ import { difference } from '../../problems/node-lists.ts'
 import { always } from '../../simulator/checkers/always.ts'
 import { ChangeCursor, createKeyFilter } from '../../simulator/checkers/changes/change-tracking.ts'
 import { createKindProperty, type Property } from '../../simulator/checkers/property.ts'
+import { shippedList } from '../../simulator/checkers/shipped-list.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { getActiveTransaction, isOpen, listSites } from './site.ts'
 import { siteProcess, threePhaseCommit } from './three-phase-commit.ts'
@@ -149,18 +150,21 @@ export const onlyFailedSitesAreExcluded = withTransactionChangeTracking(
 /**
  * The safety properties of three-phase commit that hold for any resource, under its assumptions.
  */
-export const threePhaseCommitInvariants: readonly Property[] = [
-  threePhaseCommitProperties.agreement,
-  threePhaseCommitProperties.noReversal,
-  threePhaseCommitProperties.commitOnlyIfAllVotedYes,
-  threePhaseCommitProperties.onlyUndecidedHoldLocks,
-  // A site never changes a no vote or forgets a yes vote, even across crashes.
-  threePhaseCommitProperties.votesBind,
-  // A client request begins at most one transaction.
-  threePhaseCommitProperties.requestsBeginOnce,
-  // No site commits while an operational site is still uncertain.
-  threePhaseCommitProperties.nobodyCommitsBeforeOthersCan,
-  // A committable site never becomes uncertain again, and its set of live sites never grows.
-  threePhaseCommitProperties.sitesGoForwards,
-  onlyFailedSitesAreExcluded,
-]
+export const threePhaseCommitInvariants: readonly Property[] = shippedList(
+  'threePhaseCommitInvariants',
+  [
+    threePhaseCommitProperties.agreement,
+    threePhaseCommitProperties.noReversal,
+    threePhaseCommitProperties.commitOnlyIfAllVotedYes,
+    threePhaseCommitProperties.onlyUndecidedHoldLocks,
+    // A site never changes a no vote or forgets a yes vote, even across crashes.
+    threePhaseCommitProperties.votesBind,
+    // A client request begins at most one transaction.
+    threePhaseCommitProperties.requestsBeginOnce,
+    // No site commits while an operational site is still uncertain.
+    threePhaseCommitProperties.nobodyCommitsBeforeOthersCan,
+    // A committable site never becomes uncertain again, and its set of live sites never grows.
+    threePhaseCommitProperties.sitesGoForwards,
+    onlyFailedSitesAreExcluded,
+  ],
+)

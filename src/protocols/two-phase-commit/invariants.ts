@@ -3,6 +3,7 @@ import { withTransactionChangeTracking } from '../../problems/commit-votes.ts'
 import { always } from '../../simulator/checkers/always.ts'
 import { createKeyFilter } from '../../simulator/checkers/changes/change-tracking.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
+import { shippedList } from '../../simulator/checkers/shipped-list.ts'
 import { coordinator } from './coordinator.ts'
 import { type Participant, participant } from './participant.ts'
 import { twoPhaseCommitProperties } from './properties.ts'
@@ -74,15 +75,18 @@ function hasRefused({ log }: Participant, transaction: TransactionId): boolean {
 }
 
 /** The safety properties of two-phase commit that hold for any resource and under any fault. */
-export const twoPhaseCommitInvariants: readonly Property[] = [
-  twoPhaseCommitProperties.agreement,
-  twoPhaseCommitProperties.noReversal,
-  twoPhaseCommitProperties.commitOnlyIfAllVotedYes,
-  twoPhaseCommitProperties.onlyUndecidedHoldLocks,
-  // A participant never changes a no vote or forgets a yes vote, even across crashes.
-  twoPhaseCommitProperties.votesBind,
-  twoPhaseCommitProperties.requestsBeginOnce,
-  twoPhaseCommitProperties.commitsAreRemembered,
-  promisesAreLogged,
-  abortsAreJustified,
-]
+export const twoPhaseCommitInvariants: readonly Property[] = shippedList(
+  'twoPhaseCommitInvariants',
+  [
+    twoPhaseCommitProperties.agreement,
+    twoPhaseCommitProperties.noReversal,
+    twoPhaseCommitProperties.commitOnlyIfAllVotedYes,
+    twoPhaseCommitProperties.onlyUndecidedHoldLocks,
+    // A participant never changes a no vote or forgets a yes vote, even across crashes.
+    twoPhaseCommitProperties.votesBind,
+    twoPhaseCommitProperties.requestsBeginOnce,
+    twoPhaseCommitProperties.commitsAreRemembered,
+    promisesAreLogged,
+    abortsAreJustified,
+  ],
+)

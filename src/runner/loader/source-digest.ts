@@ -4,7 +4,7 @@ import type { Plugin } from 'rolldown'
 import { isInstalled } from '../../compiler/files.ts'
 import { resolveInProject } from '../../compiler/resolve.ts'
 import { getErrorMessage, UsageError } from '../../simulator/kernel/errors.ts'
-import { withParameters } from '../../simulator/simulation/scenario/parameters.ts'
+import { fixParameters } from '../../simulator/simulation/scenario/parameters.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { bundleUserCode } from './bundle.ts'
 import { createCompilerPlugin } from './bundler-plugin.ts'
@@ -80,7 +80,7 @@ async function bundle({ path, name }: ScenarioFile, usesCompiler: boolean): Prom
 function hashPrograms(scenario: Scenario): string[] {
   const variants = [scenario.swarm, scenario.guidedSwarm]
     .flatMap((swarm) => Object.entries(swarm ?? {}))
-    .flatMap(([name, values]) => values.map((value) => withParameters(scenario, { [name]: value })))
+    .flatMap(([name, values]) => values.map((value) => fixParameters(scenario, { [name]: value })))
   const specs = [scenario, ...variants].flatMap(({ nodes, versions }) => [
     ...Object.values(nodes),
     ...Object.values(versions),

@@ -4,6 +4,9 @@ import { emitDiagnostic } from '../kernel/diagnostics.ts'
 import type { History } from './history.ts'
 import type { Property } from './property.ts'
 
+/** Correct tests often rest on these, so they are only warnings. */
+const commonAssumptions = ['samples', 'sessions']
+
 /**
  * @param assumption Follows the property's name in the subject.
  * @param predicate Continues a sentence after the property's name.
@@ -11,6 +14,7 @@ import type { Property } from './property.ts'
 export function warnOfAssumption({ name }: Property, assumption: string, predicate: string): void {
   emitDiagnostic({
     code: 'checker-assumption',
+    ...(!commonAssumptions.includes(assumption) && { case: 'unsound-check' }),
     subject: `${name}/${assumption}`,
     message: `'${name}' ${predicate}`,
   })

@@ -32,7 +32,7 @@ const checkers = { 'list-append': checkListAppend, 'rw-register': checkReadWrite
  * & Alvaro 2020). The property is named after its level.
  *
  * A run in which no transactions conflict counts as vacuous. Written values must be unique: a run
- * that repeats one gets a warning, and the model checker refuses it.
+ * that repeats one leaves the test undecided, and the model checker refuses it.
  *
  * @example
  * serializable('list-append', { level: 'snapshot-isolation' })

@@ -218,6 +218,40 @@ export const diagnosticCases = {
     meaning:
       'A trace property reads a field that its event lacks, or has a memory that is a primitive or outlives a run.',
   },
+  'idle-property': {
+    code: 'not-exercised',
+    level: 'error',
+    meaning:
+      'A listed property was never exercised, or a history has no completed operation. See [the exceptions](#what-a-pass-must-have-checked).',
+  },
+  'no-fault': {
+    code: 'not-exercised',
+    level: 'error',
+    meaning: 'The scenario has faults, but no seed injected any.',
+  },
+  'unfinished-run': {
+    code: 'not-checked',
+    level: 'error',
+    meaning:
+      "A run reached the limit on events or a checker's budget, `sweep` or an `assert` function met an undecided run, or a violation cut a matcher's history short.",
+  },
+  'misspelt-handler': {
+    code: 'unhandled-message',
+    level: 'error',
+    meaning:
+      'A handler of that node never ran, and either has a similar name, or no node handles the type.',
+  },
+  'unsound-check': {
+    code: 'checker-assumption',
+    level: 'error',
+    meaning:
+      'The checker could miss a violation, as when writes repeat a value. Only the assumptions `samples` and `sessions` are warnings.',
+  },
+  'swept-bound': {
+    code: 'hidden-failure',
+    level: 'warn',
+    meaning: 'A statistic is outside its bound at a point of `sweep`.',
+  },
 } as const satisfies Record<string, CaseRow>
 
 export type DiagnosticCase = keyof typeof diagnosticCases

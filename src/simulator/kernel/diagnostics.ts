@@ -40,6 +40,11 @@ export function emitDiagnostic(diagnostic: Diagnostic): void {
   for (const collector of collectors) collector.add(diagnostic)
 }
 
+/** Whether a run, campaign or search is in progress. */
+export function isCollectingDiagnostics(): boolean {
+  return collectors.length > 0
+}
+
 /** Records a possible cause of a failure. Each later violation of the current run mentions it. */
 export function emitFailureHint(hint: string): void {
   collectors.at(-1)?.failureHints.add(hint)
@@ -135,6 +140,13 @@ export function formatDiagnostic(diagnostic: ReportedDiagnostic): string {
   const sentence = /[.?!]$/.test(message) ? message : `${message}.`
   const literal = /['\\\n]/.test(key) ? JSON.stringify(key) : `'${key}'`
   return `${labels.error}: ${sentence} To accept this, set diagnostics: { ${literal}: 'off' }. [${key}]`
+}
+
+/** Names the errors in a few words, for a summary above their messages. */
+export function formatErrorKeys(diagnostics: readonly ReportedDiagnostic[]): string {
+  const [first, ...others] = diagnostics.filter(isErrorLevel)
+  const more = others.length > 0 ? ` and ${others.length} more` : ''
+  return `a diagnostic is an error (${getDiagnosticKey(first!)}${more})`
 }
 
 export function createNotExercised(subject: string, description: string): Diagnostic {

@@ -1,6 +1,6 @@
 import { type Diagnostic, emitDiagnostic } from '../kernel/diagnostics.ts'
 import { findNearest } from '../kernel/nearest.ts'
-import type { NodeDefinition } from './definition.ts'
+import type { NodeDefinition, NodeSpec } from './definition.ts'
 
 /** For the model checker, which does not count messages. A node without any handler is exempt. */
 export function reportIfUnhandled({ kind, on }: NodeDefinition, type: string): void {
@@ -25,6 +25,35 @@ export function describeUnhandledMessage(
     subject: `${kind}/${type}`,
     message: `the node '${kind}' has no handler for '${type}': ${messages} ignored. ${hint}`,
   }
+}
+
+/**
+ * A node may ignore a message on purpose, such as a broadcast for other nodes. This marks those that
+ * it was meant to handle: one of its handlers never ran, and either that has a similar name, or no
+ * node handles the type.
+ * @param unusedHandlers Labels such as `server.on.acquire`.
+ */
+export function markMisspeltHandlers(
+  diagnostics: readonly Diagnostic[],
+  { nodes, versions }: Record<'nodes' | 'versions', Readonly<Record<string, NodeSpec>>>,
+  unusedHandlers: readonly string[],
+): Diagnostic[] {
+  const definitions = [...Object.values(nodes), ...Object.values(versions)].map(
+    ({ definition }) => definition,
+  )
+  return diagnostics.map((diagnostic) => {
+    const { code, subject, message } = diagnostic
+    const receiver = definitions.find(({ kind }) => subject.startsWith(`${kind}/`))
+    if (code !== 'unhandled-message' || receiver === undefined) return diagnostic
+    const { kind, on } = receiver
+    const type = subject.slice(kind.length + 1)
+    const unused = [...on.keys()].filter((name) => unusedHandlers.includes(`${kind}.on.${name}`))
+    const isUnknown = !definitions.some((definition) => definition.on.has(type))
+    const suspect = findNearest(type, unused) ?? (isUnknown ? unused[0] : undefined)
+    if (suspect === undefined) return diagnostic
+    const evidence = `Its handler for '${suspect}' never ran, and so was not tested.`
+    return { ...diagnostic, case: 'misspelt-handler', message: `${message} ${evidence}` }
+  })
 }
 
 /** Formats a message type as an object key, quoting it if necessary. */

@@ -25,9 +25,9 @@ export interface CheckOptions extends ReportOptions {
   readonly plan?: fc.Arbitrary<Plan>
   /**
    * The only property to check, or a synchronous function of each run. The function fails by
-   * throwing or by returning `false`, and may call `fc.pre`. By default, a run must not violate
-   * any property except those that the scenario expects to fail (`violates`). The run of a search
-   * does not fail if it also shows one of those.
+   * throwing or by returning `false`, and may call `fc.pre`. Unless this is a property, a run
+   * must also not violate any property except those that the scenario expects to fail (`violates`).
+   * The run of a search does not fail if it also shows one of those.
    */
   // biome-ignore lint/suspicious/noConfusingVoidType: a bare `void` would admit async functions
   readonly assert?: Property | ((run: Run) => boolean | void)

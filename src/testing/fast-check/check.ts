@@ -1,19 +1,16 @@
 import { randomInt } from 'node:crypto'
 import * as fc from 'fast-check'
 import { defaultCorpusFolder } from '../../corpus/project.ts'
-import { listBatchDiagnostics, listSkippedDistributions } from '../../explore/batch-diagnostics.ts'
 import { Campaign, listSeeds } from '../../explore/campaign.ts'
-import { formatLongRuns, leaveLateRunUndecided } from '../../explore/long-runs.ts'
+import { leaveLateRunUndecided } from '../../explore/long-runs.ts'
 import { searchStages } from '../../explore/run-kinds.ts'
 import { formatRunName } from '../../explore/run-name.ts'
 import { runToEnd } from '../../explore/run-sequence.ts'
 import { searchPolicies } from '../../explore/searches.ts'
 import { type CampaignSchedule, listWork, scheduleCampaign } from '../../explore/stages.ts'
 import { describeSystematicFailure } from '../../explore/systematic/call-coverage.ts'
-import { listUnmetExpectations } from '../../explore/unmet-expectations.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import * as is from '../../simulator/options/checks.ts'
-import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Swarm } from '../../simulator/simulation/scenario/scenario.ts'
 import { isScenario, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -23,20 +20,20 @@ import { addHiddenValuesNote } from '../../simulator/trace/credentials.ts'
 import { findCallerFile } from '../caller-file.ts'
 import { announcePlan, explainFailure, type FailingPlan } from '../explained-failure.ts'
 import type { FailurePublisher } from '../failure-publisher.ts'
+import { HistorySamples } from '../history-samples.ts'
 import { plainPalette } from '../palette.ts'
 import {
   declaresProperty,
   describeFailedScript,
-  describeMissingProperties,
   findUnexpectedViolation,
   resolveProperty,
   scriptRunsMax,
   withOnlyProperty,
 } from '../property-under-test.ts'
-import { printDiagnostics, reportDiagnostics } from '../report-diagnostics.ts'
+import { printDiagnostics } from '../report-diagnostics.ts'
 import type { ReplayedPlan } from '../saved-plans.ts'
 import { locateScenario } from '../scenario-file.ts'
-import { printCallCoverage, testSavedFailures } from '../scenario-test.ts'
+import { testSavedFailures } from '../scenario-test.ts'
 import { watchForStalls } from '../stall-notice.ts'
 import { muteUntilRequestedStep, noteUnusedStep } from '../step-debugging.ts'
 import {
@@ -45,6 +42,7 @@ import {
   replayAssertionFailures,
 } from './assertion-failures.ts'
 import { type CheckOptions, checkOptions, checkRuns, defaultRuns } from './check-options.ts'
+import { concludeCheck } from './check-verdict.ts'
 import {
   type CheckContext,
   fails,
@@ -95,11 +93,14 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
   const given = options.plan ?? plans(checked)
   const varied = findVariedParameters(checked, given)
   const searched = withGeneratedOperations(checked, given)
+  const histories = new HistorySamples()
   const context: CheckContext = {
     plans: recordParameters(checked, given, varied),
     scenario: checked,
     passes:
-      typeof assert === 'function' ? toPredicate(assert) : (run) => isExpectedOutcome(checked, run),
+      typeof assert === 'function'
+        ? toPredicate(checked, (run) => histories.observe(() => assert(run)))
+        : (run) => isExpectedOutcome(checked, run),
     options: { ...options, runs },
     isDeclared: declaresProperty(scenario, property),
     campaign: createCampaign(searched),
@@ -122,14 +123,13 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
   const results = runStages(context, schedule)
   requireVerdict(results)
   if (!results.failed) {
-    if (typeof assert !== 'function' && !results.interrupted) concludePassing(context)
     context.campaign.noteOmissions(schedule)
     const scriptRuns = Array.from(listSeeds(1, Math.min(runs, scriptRunsMax)), (seed) => ({ seed }))
-    reportDiagnostics(scenario, [
-      ...listDiagnostics(context),
+    const diagnostics = [
       ...(chosenRuns === undefined ? describeFewerPlans(scenario) : []),
       ...describeFailedScript(scenario, property, scriptRuns),
-    ])
+    ]
+    concludeCheck(context, { results, histories, diagnostics })
     noteUnusedStep(scenario.title)
     return
   }
@@ -207,43 +207,6 @@ function requirePassingSearch(context: CheckContext): void {
   throw explainViolation(context, plan, summary, publisher) ?? new Error(summary)
 }
 
-/** @throws Error if the plans exercised no property. */
-function concludePassing({ scenario, campaign, options }: CheckContext): void {
-  // fast-check's plans are not a fair sample, so they decide nothing about all runs together.
-  const holds = scenario.holds.filter(({ judge }) => judge === undefined)
-  const perRun = { ...scenario, holds, violates: [], reaches: [] }
-  const unmet = listUnmetExpectations(perRun, campaign.batch, 'some')
-  if (unmet.length > 0 && options.path === undefined) throw new Error(unmet.join('\n'))
-  printCallCoverage(scenario, campaign.batch)
-  if (campaign.tally.longRuns) console.log(formatLongRuns(campaign.tally))
-}
-
-function listDiagnostics({
-  scenario,
-  campaign: { batch },
-  options: { assert },
-}: CheckContext): Diagnostic[] {
-  const diagnostics = listBatchDiagnostics(scenario, batch, assert !== undefined)
-  const addNotChecked = (subject: string, message: string) =>
-    diagnostics.push({ code: 'not-checked', subject, message })
-  if (typeof assert !== 'function') {
-    const missing = describeMissingProperties(scenario)
-    if (missing !== null) addNotChecked('properties', missing)
-    return [...diagnostics, ...listSkippedDistributions(scenario)]
-  }
-  if (batch.undecided > 0)
-    addNotChecked(
-      'undecided-runs',
-      'assert accepted an undecided run, which a limit may have cut short.',
-    )
-  for (const { property } of batch.failures)
-    addNotChecked(
-      property,
-      `${property === noCrash.name ? 'a handler threw' : `'${property}' was violated`}, which cut a run short, but assert accepted the run.`,
-    )
-  return diagnostics
-}
-
 /** For a pass with the default number of plans: says if the scenario declares more seeds. */
 function describeFewerPlans({ seeds = defaultRuns }: Scenario): Diagnostic[] {
   if (seeds <= defaultRuns) return []
@@ -258,7 +221,7 @@ function replayCorpus(context: CheckContext, varied: Swarm): void {
     Object.keys(varied).length === 0
       ? context.scenario
       : { ...context.scenario, guidedSwarm: { ...context.scenario.guidedSwarm, ...varied } }
-  // The user's own assertion decides whether a violation fails this test.
+  // The user's own assertion may accept an undecided run.
   const failsTest = ({ run }: ReplayedPlan) =>
     typeof context.options.assert !== 'function' || fails(context, run.plan)
   const outcome = testSavedFailures({ ...context, scenario }, failsTest, (plan, path) =>

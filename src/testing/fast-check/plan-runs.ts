@@ -6,8 +6,10 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import { isThenable } from '../../simulator/node/step.ts'
 import { formatValue } from '../../simulator/options/messages.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
+import { findUnexpectedViolation } from '../property-under-test.ts'
 import type { ScenarioTest } from '../scenario-test.ts'
 import type { CheckOptions } from './check-options.ts'
 import { checkSynchronously } from './compatibility.ts'
@@ -54,10 +56,27 @@ export class ReturnedFalse extends Error {
 export class InvalidAssertion extends UsageError {}
 
 /**
- * Wraps an `assert` function. Rejects promises and other values that would otherwise pass without
- * checking anything.
+ * Wraps an `assert` function. A violation that the scenario does not expect fails the run, even if
+ * the function accepts the run or skips it with `fc.pre`.
  */
-export function toPredicate(assert: (run: Run) => unknown): (run: Run) => boolean {
+export function toPredicate(
+  scenario: Scenario,
+  assert: (run: Run) => unknown,
+): (run: Run) => boolean {
+  const accepts = requireBoolean(assert)
+  return (run) => {
+    const isViolated = findUnexpectedViolation(scenario, run) !== undefined
+    try {
+      return accepts(run) && !isViolated
+    } catch (error) {
+      if (isViolated && fc.PreconditionFailure.isFailure(error)) return false
+      throw error
+    }
+  }
+}
+
+/** Rejects promises and other values that would otherwise pass without checking anything. */
+function requireBoolean(assert: (run: Run) => unknown): (run: Run) => boolean {
   return (run) => {
     const result = assert(run)
     if (result === undefined || typeof result === 'boolean') return result !== false

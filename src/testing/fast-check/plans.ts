@@ -10,6 +10,7 @@ import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { PinnedNetwork } from '../../simulator/simulation/transport/pinned-network.ts'
+import { generatedPlans } from '../history-samples.ts'
 import { largeSubsequences, withShrinks } from './lists.ts'
 import { checkArbitrary, drawnOperations, fullOperationLists } from './operations.ts'
 import { seeds } from './seeds.ts'
@@ -48,9 +49,6 @@ interface PlanSource {
 
 const sources = new WeakMap<object, PlanSource>()
 
-/** By a plan's `conditions`, which a copy such as `{ ...plan, until }` shares. */
-const scenarios = new WeakMap<object, Scenario>()
-
 /** Returns `undefined` unless the arbitrary is itself a result of `plans`. */
 export function findPlanSource(arbitrary: fc.Arbitrary<Plan>): PlanSource | undefined {
   return sources.get(arbitrary)
@@ -58,7 +56,7 @@ export function findPlanSource(arbitrary: fc.Arbitrary<Plan>): PlanSource | unde
 
 /** Returns the scenario for which `plans` generated a plan. */
 export function findPlanScenario(plan: Plan): Scenario | undefined {
-  return scenarios.get(plan?.conditions)
+  return generatedPlans.get(plan?.conditions)
 }
 
 /**
@@ -85,7 +83,7 @@ export function plans(scenario: Scenario, constraints: PlanConstraints = {}): fc
           return createPlans(variant, constraints).map((plan) => ({ ...plan, parameters }))
         })
   const arbitrary = rawPlans.map((plan) => {
-    scenarios.set(plan.conditions, scenario)
+    generatedPlans.set(plan.conditions, scenario)
     return Object.defineProperty({ ...plan }, fc.toStringMethod, {
       value: () => formatScript(scenario, plan).join('\n'),
     })

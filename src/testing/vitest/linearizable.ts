@@ -2,15 +2,24 @@ import type { MatcherState } from 'vitest'
 import { CredentialFilter } from '../../credentials/credential-filter.ts'
 import type { History } from '../../simulator/checkers/history.ts'
 import { checkLinearizability } from '../../simulator/checkers/linearizability/check.ts'
-import type { Model } from '../../simulator/checkers/linearizability/model.ts'
+import {
+  countCheckedOperations,
+  type Model,
+} from '../../simulator/checkers/linearizability/model.ts'
 import { linearizable } from '../../simulator/checkers/linearizable.ts'
-import { DiagnosticSet } from '../../simulator/kernel/diagnostics.ts'
+import {
+  type DiagnosticLevels,
+  DiagnosticSet,
+  isCollectingDiagnostics,
+} from '../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
+import { checkDiagnosticLevels } from '../../simulator/simulation/scenario/validate-scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { findScenario } from '../../simulator/simulation/simulation.ts'
 import { explanationChecks } from '../failure-options.ts'
+import { describeEmptyHistory, generatedPlans, HistorySamples } from '../history-samples.ts'
 import {
   declaresProperty,
   findUnexpectedViolation,
@@ -21,16 +30,28 @@ import { type MatcherResult, toMatcherResult } from './expectation.ts'
 import { isInlineTest, isRun } from './received.ts'
 import { type ExplainedOptions, explainInTest, toUphold } from './uphold.ts'
 
-const checkOptions = is.options<ExplainedOptions>(explanationChecks)
+/** The options of `toBeLinearizable`. */
+export interface LinearizableMatcherOptions extends ExplainedOptions {
+  /**
+   * The levels of diagnostics, for a history that comes without a scenario.
+   * @defaultValue those of the run's scenario
+   */
+  readonly diagnostics?: DiagnosticLevels
+}
+
+const checkOptions = is.options<LinearizableMatcherOptions>({
+  ...explanationChecks,
+  diagnostics: checkDiagnosticLevels,
+})
 
 /** `expect(run).toBeLinearizable(model)`, and `expect(history).toBeLinearizable(model)`. */
 export function toBeLinearizable<State, Input, Output>(
   this: MatcherState,
   received: unknown,
   model: Model<State, Input, Output>,
-  options: ExplainedOptions = {},
+  allOptions: LinearizableMatcherOptions = {},
 ): MatcherResult {
-  checkOptions(options, 'toBeLinearizable()')
+  const { diagnostics: levels, ...options } = checkOptions(allOptions, 'toBeLinearizable()')
   const history = getHistory(received) as History<Input, Output>
   const diagnostics = new DiagnosticSet()
   const { verdict } = diagnostics.collect(() =>
@@ -46,11 +67,32 @@ export function toBeLinearizable<State, Input, Output>(
   if (source && (other || received.verdict === 'undecided'))
     diagnostics.add({
       code: 'not-checked',
+      // A test may stop its run early on purpose.
+      ...(other && { case: 'unfinished-run' }),
       subject: 'history',
       message: `the run ${other ? `violates '${other}'` : 'is undecided'}, which may have cut its history short.`,
     })
+  const isSample =
+    HistorySamples.add(
+      countCheckedOperations(history, model as Model<unknown, Input, Output>) > 0,
+    ) ||
+    // The body of an inline test.
+    isCollectingDiagnostics() ||
+    (isRun(received) && generatedPlans.has(received.plan.conditions))
+  if (!isSample && !history.some(({ outcome }) => outcome === 'ok'))
+    diagnostics.add(
+      describeEmptyHistory(
+        history.length === 0
+          ? 'the history is empty'
+          : `no operation of the ${history.length} in the history completed`,
+      ),
+    )
   if (verdict === 'linearizable')
-    reportDiagnostics(source || {}, diagnostics.list(), this.currentTestName)
+    reportDiagnostics(
+      levels === undefined ? source || {} : { diagnostics: levels },
+      diagnostics.list(),
+      this.currentTestName,
+    )
   const isMet = verdict === (this.isNot ? 'not-linearizable' : 'linearizable')
   const text = (): string => {
     if (verdict === 'unknown')

@@ -1,15 +1,23 @@
 import { describe, expect, it } from 'vitest'
+import { type Batch, mergeBatches } from '../../explore/batch.ts'
 import { listSeeds } from '../../explore/campaign.ts'
 import { countContestedRuns, getBudgetShares } from '../../explore/contested-run-budget.ts'
+import { selectGaps } from '../../explore/idle-checks.ts'
 import { describeOmittedSearches, selectSearches } from '../../explore/search-selection.ts'
+import { decideCampaign } from '../../explore/verdict.ts'
 import * as is from '../../simulator/options/checks.ts'
+import type { Extent } from '../../simulator/simulation/properties/idle-properties.ts'
 import { contestedParameters } from '../../simulator/simulation/scenario/contested-runs.ts'
 import { hasExternalNodes } from '../../simulator/simulation/scenario/event-cost.ts'
 import { pinParameters } from '../../simulator/simulation/scenario/parameters.ts'
-import { isScenario, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import {
+  isScenario,
+  type Parameters,
+  type Scenario,
+} from '../../simulator/simulation/scenario/scenario.ts'
 import { corpusChecks, explanationChecks } from '../failure-options.ts'
 import { plainPalette } from '../palette.ts'
-import { reportDiagnostics } from '../report-diagnostics.ts'
+import { reportDecision, reportDiagnostics } from '../report-diagnostics.ts'
 import { locateScenario } from '../scenario-file.ts'
 import { testScenario } from '../scenario-test.ts'
 import type { ExplainedOptions } from './uphold.ts'
@@ -85,49 +93,68 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
     firstNumber: 1,
   })
   const shares = searches.includes('contested') ? getBudgetShares(suite) : null
+  const passedProfiles = new Map<unknown, Batch>()
   describe(suite.title, () => {
-    if (profiles.length === 0) it('upholds its properties', noTimeout, () => check(suite, seeds))
+    if (profiles.length === 0)
+      it('upholds its properties', noTimeout, () => {
+        check(suite, seeds, 'whole')
+      })
     else if (suite.reaches.length > 0) it('reaches its goals', noTimeout, checkGoals)
-    for (const profile of new Set(profiles)) {
-      const share = profiles.filter((other) => other === profile).length / profiles.length
-      it(`with faults=${profile}`, noTimeout, () =>
-        check(pinParameters(withoutGoals, { faults: profile }), Math.ceil(share * seeds)),
-      )
-    }
+    for (const profile of new Set(profiles))
+      it(`with faults=${profile}`, noTimeout, () => checkProfile(profile))
     if (omissions.length > 0)
       it('without rough runs', () => reportDiagnostics(suite, describeOmittedSearches(omissions)))
     // A limited number of rough runs is used up by the campaign of the first test.
     if (searches.includes('rough') && suite.variable?.rough?.runsMax === undefined)
-      it('with rough runs', noTimeout, () =>
-        check(
-          pinParameters(withoutGoals, { rough: true }),
-          Math.ceil((shares?.rough ?? 1) * roughSeedShare * seeds),
-          null,
-        ),
-      )
+      it('with rough runs', noTimeout, () => {
+        const seedCount = Math.ceil((shares?.rough ?? 1) * roughSeedShare * seeds)
+        check(pinParameters(withoutGoals, { rough: true }), seedCount, 'part', null)
+      })
     if (shares)
-      it('with contested runs', noTimeout, () =>
-        check(
-          pinParameters(withoutGoals, contestedParameters),
-          countContestedSeeds(suite, seeds),
-          null,
-        ),
-      )
+      it('with contested runs', noTimeout, () => {
+        const seedCount = countContestedSeeds(suite, seeds)
+        check(pinParameters(withoutGoals, contestedParameters), seedCount, 'part', null)
+      })
   })
+
+  /** One profile need not exercise each property, so the last to pass answers for all together. */
+  function checkProfile(profile: Parameters[string]): void {
+    const share = profiles.filter((other) => other === profile).length / profiles.length
+    const scenario = pinParameters(withoutGoals, { faults: profile })
+    passedProfiles.set(profile, check(scenario, Math.ceil(share * seeds), 'part'))
+    if (passedProfiles.size < new Set(profiles).size) return
+    const batch = mergeBatches(...passedProfiles.values())
+    const decision = decideCampaign(withoutGoals, batch, { select: selectGaps })
+    const error = reportDecision(decision, [
+      'All fault profiles together leave the suite undecided.',
+    ])
+    if (error !== null) throw error
+  }
 
   /** A few seeds usually suffice. */
   function checkGoals(): void {
     for (let seedCount = 1; seedCount < seeds; seedCount *= 4)
-      if (runCampaign(suite, seedCount, null).verdict === 'passed') return
-    check(suite, seeds)
+      if (runCampaign(suite, seedCount, 'sample', null).verdict === 'passed') return
+    check(suite, seeds, 'part')
   }
 
-  function check(scenario: Scenario, seedCount: number, firstGuidedRun: number | null = 1): void {
-    const { verdict, text } = runCampaign(scenario, seedCount, firstGuidedRun)
-    if (verdict !== 'passed') throw new Error(text(plainPalette))
+  function check(
+    scenario: Scenario,
+    seedCount: number,
+    extent: Extent,
+    firstGuidedRun: number | null = 1,
+  ): Batch {
+    const { batch, text } = runCampaign(scenario, seedCount, extent, firstGuidedRun)
+    if (batch === undefined) throw new Error(text(plainPalette))
+    return batch
   }
 
-  function runCampaign(scenario: Scenario, seedCount: number, firstGuidedRun: number | null) {
+  function runCampaign(
+    scenario: Scenario,
+    seedCount: number,
+    extent: Extent,
+    firstGuidedRun: number | null,
+  ) {
     const location = locateScenario(suite, { file: options.file, test: expect.getState().testPath })
     return testScenario(
       { scenario, location, isDeclared: true, options },
@@ -136,6 +163,7 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
         failuresMax: 1,
         firstGuidedRun,
         sharesBudget: shares !== null,
+        scope: { extent, isShipped: true },
       },
     )
   }

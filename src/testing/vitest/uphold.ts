@@ -10,13 +10,13 @@ import { describeSkippedFault } from '../../corpus/skipped-fault.ts'
 import { CredentialFilter } from '../../credentials/credential-filter.ts'
 import { listRunDiagnostics } from '../../explore/batch-diagnostics.ts'
 import { listSeeds } from '../../explore/campaign.ts'
+import { formatSeedCount } from '../../explore/reason-text.ts'
 import { RegressionSearch } from '../../explore/regression/regression-search.ts'
 import { isShrunkPlan } from '../../explore/replay/failure-record.ts'
 import { restrictToFailure } from '../../explore/replay/replay.ts'
 import { parseToken } from '../../explore/replay/token.ts'
 import { expandToken } from '../../explore/replay/token-original.ts'
 import { namesSearch } from '../../explore/run-name.ts'
-import { formatSeedCount } from '../../explore/unmet-expectations.ts'
 import { runForDebugger, whileMuted } from '../../runner/debugger/muting.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { equal } from '../../simulator/data/equal.ts'
@@ -293,7 +293,7 @@ function checkScenario(
     // A test that expects a violation must not end at another one.
     endsAtFailure: options.seeds === undefined && !state.isNot,
     isOfOneProperty: property !== null,
-    warnsOfVacuity: true,
+    scope: { extent: namesOneSeed ? 'sample' : 'whole' },
     savesFailures: !state.isNot,
     ...(!state.isNot && { onProgress: createFailureAnnouncer(announce) }),
     ...(!(state.isNot || options.full || options.save) && {

@@ -64,6 +64,8 @@ export interface SavedLevels {
   readonly findsBacklogs?: true
   /** See `LogLayouts`; absent in older checkpoints. */
   readonly hasCanonicalLogs?: boolean
+  /** The subjects of `vacuityWarnings`; absent in older checkpoints. */
+  readonly idleSubjects?: readonly string[]
 }
 
 /**
@@ -96,7 +98,8 @@ export class LevelCoordinator {
   /** The properties that no shard has exercised, as of the last audit. */
   vacuityWarnings: readonly Diagnostic[] = []
   readonly diagnostics = new DiagnosticSet()
-  private isResumed = false
+  /** After a checkpoint: what had not been exercised before it. */
+  private idleBefore: readonly string[] | undefined
   /** The most states that a shard expands per round. It does not affect the results. */
   statesPerRound = 1024
 
@@ -190,8 +193,11 @@ export class LevelCoordinator {
       yield* this.scheduler.audit(mayResume)
     this.unsound ??= unsound
     const idleTimers = this.isComplete ? describeIdleTimers(timerUses, this.bounds) : []
-    // What exercised a property may lie before the checkpoint.
-    if (!this.isResumed) this.vacuityWarnings = [...vacuityWarnings, ...idleTimers]
+    const { idleBefore } = this
+    this.vacuityWarnings =
+      idleBefore === undefined
+        ? [...vacuityWarnings, ...idleTimers]
+        : vacuityWarnings.filter(({ subject }) => idleBefore.includes(subject))
     for (const diagnostic of diagnostics) this.diagnostics.add(diagnostic)
     for (const gap of gaps) this.addGap(gap)
   }
@@ -264,6 +270,7 @@ export class LevelCoordinator {
       isAudited: this.unsound === null,
       findsAllDeadlocks: true,
       findsBacklogs: true,
+      idleSubjects: this.vacuityWarnings.map(({ subject }) => subject),
       hasCanonicalLogs: this.logLayouts.isCanonical,
     }
   }
@@ -290,7 +297,7 @@ export class LevelCoordinator {
     this.restoredCounts = { generated, unchanged, ends, handlerRuns }
     Object.assign(this, this.restoredCounts, { states, queued, depth, level, isLevelDone })
     this.hasCheckpoint = true
-    this.isResumed = true
+    this.idleBefore = saved.idleSubjects ?? []
     // The saved fingerprints are valid only with the keys from which they were computed.
     this.logLayouts.isCanonical =
       saved.hasCanonicalLogs ??

@@ -148,7 +148,7 @@ export default scenario({ delay: 1, size: 3 }, ({ delay, size }) => ({
   },
 )
 
-it('warns of a statistic outside its bound and of undecided runs, as replay warns that it skips one', async () => {
+it('warns of a statistic outside its bound and is undecided with undecided runs, as replay warns that it skips one', async () => {
   command.write(
     'bounded.ts',
     `
@@ -167,7 +167,8 @@ export default scenario({ size: 1 }, ({ size }) => ({
 `,
   )
   const { code, err } = await command.run(['sweep', 'bounded.ts', '--vary', 'size=1,3,9'])
-  expect(code).toBe(0)
+  expect(code).toBe(2)
+  expect((await command.run(['sweep', 'bounded.ts', '--vary', 'size=1,3'])).code).toBe(0)
   expect(err).toContain("with size=3, 'small' does not hold")
   expect(err).toMatch(/with size=9, \d+ of \d+ runs are undecided/)
   expect(err).toContain("with size=3, no seed reaches 'tiny'")

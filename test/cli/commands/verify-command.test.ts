@@ -404,10 +404,10 @@ describe('lightcone verify', () => {
     expect(out).toContain('timeouts of n1: 2, no timeouts at other nodes')
   })
 
-  it('warns of a property that holds vacuously', async () => {
+  it('is undecided if a property holds vacuously', async () => {
     const { out, code } = await command.run(['verify', 'odd/vacuous.ts'])
-    expect(out).toContain("not exercised: the view of 'same' (always undefined or empty)")
-    expect(code).toBe(0)
+    expect(out).toMatch(/'same' was never exercised.*\[not-exercised:same\/view\]/)
+    expect(code).toBe(2)
   })
 
   it('counts a property as exercised in any thread', { tags: 'slow' }, async () => {

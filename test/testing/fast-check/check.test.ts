@@ -181,8 +181,12 @@ describe('the corpus', () => {
     check(persistentLock, { runs: 1, corpus, file: 'lock' })
   })
 
-  it('does not fail a test whose own assertion holds, nor one where the scenario declares the failure', () => {
-    check(lock, { runs: 1, corpus, file: 'lock', assert: () => true })
+  it('fails a test whose own assertion holds, but not one where the scenario declares the failure', {
+    tags: 'slow',
+  }, () => {
+    expect(() => check(lock, { runs: 1, corpus, file: 'lock', assert: () => true })).toThrow(
+      'saved before',
+    )
     check({ ...lock, holds: [], violates: lock.holds }, { runs: 1, corpus, file: 'lock' })
   })
 

@@ -84,8 +84,8 @@ describe('a scenario', () => {
     })
     const quiet = scenario({ title: 'Nobody comes', nodes: cluster(2, idle()), until: ms(1) })
     const never = { ...mutualExclusion, name: 'never asked', kinds: [] }
-    expect(messageOf(() => expect(quiet).toUphold(never, { seeds: 3 }))).toBe(
-      "'never asked' was never exercised in 3 seeds of 'Nobody comes', so it held only vacuously.",
+    expect(messageOf(() => expect(quiet).toUphold(never, { seeds: 3 }))).toMatch(
+      /Nobody comes: 'never asked' was never exercised in 3 seeds, so it held only vacuously\. .* set diagnostics: \{ 'not-exercised:never asked': 'off' \}/,
     )
   })
 

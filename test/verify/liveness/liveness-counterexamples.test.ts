@@ -35,9 +35,9 @@ function verifyServer(capacity: number, goal) {
 describe('a goal of eventually', () => {
   const isIdle = ({ pending }) => pending === 0
 
-  it('gets a warning if it holds initially, recovers and is then lost for ever', () => {
+  it('is undecided if it holds initially, recovers and is then lost for ever', () => {
     expect(verifyServer(1, isIdle)).toEqual({
-      verdict: 'verified',
+      verdict: 'undecided',
       warnings: [expect.stringContaining('eventuallyAlways')],
     })
   })

@@ -20,6 +20,7 @@ import {
   createKindProperty,
   type Property,
 } from '../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { fingerprint } from '../../../simulator/data/fingerprint.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { hmac } from '../../../simulator/node/hmac.ts'
@@ -194,9 +195,9 @@ export const cleanUpdatesAreCommitted = checkAgainstTails(
 )
 
 /** The invariants of chain replication. They hold while the master removes no live server. */
-export const chainInvariants: readonly Property[] = [
+export const chainInvariants: readonly Property[] = shippedList('chainInvariants', [
   updatePropagation,
   inprocessRequests,
   chainCompleteness,
   cleanUpdatesAreCommitted,
-]
+])

@@ -1,5 +1,6 @@
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
 import type { Property } from '../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { type Opinion, overrides } from './member-status.ts'
 import { witnessesDiffer } from './properties.ts'
@@ -36,4 +37,7 @@ function formatStatus({ standing, incarnation }: Opinion): string {
  * SWIM's internal invariants; `witnessesDiffer` checks that a suspicion's confirmations come from
  * distinct members. They hold under any fault, and cost O(members) for each event.
  */
-export const swimInvariants: readonly Property[] = [statusesNeverRegress, witnessesDiffer]
+export const swimInvariants: readonly Property[] = shippedList('swimInvariants', [
+  statusesNeverRegress,
+  witnessesDiffer,
+])

@@ -9,6 +9,7 @@ import {
   filterByKind,
   type Property,
 } from '../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { primaryBackupMaster } from './master.ts'
 import { type PrimaryBackupOptions, type PrimaryBackupServer, primaryBackup } from './server.ts'
@@ -92,11 +93,11 @@ const leaseEndsBeforeTakeover = createLeaseInvariant<
 })
 
 /** The invariants of primary–backup replication. */
-export const primaryBackupInvariants: readonly Property[] = [
+export const primaryBackupInvariants: readonly Property[] = shippedList('primaryBackupInvariants', [
   onlyThePrimaryWrites,
   backupCompleteness,
   leaseEndsBeforeTakeover,
-]
+])
 
 /**
  * Liveness: every recovered server becomes a backup again, within `within` µs after faults stop.

@@ -1,6 +1,7 @@
 import { always } from '../../../simulator/checkers/always.ts'
 import { each } from '../../../simulator/checkers/each.ts'
 import type { Property } from '../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import { capacityNeverExceeded } from './properties.ts'
 import { resourceManager } from './resource-manager.ts'
@@ -32,7 +33,7 @@ const attemptsAreAccountedFor = always(
 )
 
 /** The invariants of a `resourceManager` and its `nodeManager`s. They hold under any fault. */
-export const schedulingInvariants: readonly Property[] = [
+export const schedulingInvariants: readonly Property[] = shippedList('schedulingInvariants', [
   capacityNeverExceeded(),
   attemptsAreAccountedFor,
-]
+])

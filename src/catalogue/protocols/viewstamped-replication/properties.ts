@@ -10,6 +10,7 @@ import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory
 import { type EventuallyOptions, eventually } from '../../../simulator/checkers/eventually.ts'
 import { listMissingFollowers } from '../../../simulator/checkers/healthy-nodes.ts'
 import type { Property } from '../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { getOpNumber, type ViewstampedReplica } from './state.ts'
@@ -128,14 +129,14 @@ function findEntry({ checkpoint, log }: ViewstampedReplica, opNumber: number): u
 }
 
 /** The invariants of viewstamped replication. */
-export const viewstampedInvariants: readonly Property[] = [
+export const viewstampedInvariants: readonly Property[] = shippedList('viewstampedInvariants', [
   viewstampedStateMachineSafety,
   viewstampedStatesAgree,
   oneLogPerView,
   viewsAreLeftForGood,
   viewCompleteness,
   preparedOperationsAreKept,
-]
+])
 
 /**
  * Liveness: once a majority is up and messages arrive, all running replicas are in the same view.

@@ -2,6 +2,7 @@ import { createRecoveryProperty } from '../../../problems/recovery-property.ts'
 import type { ServerNaming, SystemCluster } from '../../../problems/system-cluster.ts'
 import { isHealthy } from '../../../simulator/checkers/healthy-nodes.ts'
 import { filterByKind } from '../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { cluster } from '../../../simulator/node/define-node.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { type CorrespondentOptions, correspondent } from './correspondent.ts'
@@ -58,13 +59,13 @@ export function authenticationCluster(
     nodes,
     servers: Object.keys(nodes),
     client: { secrets, ...(windowSize !== undefined && { windowSize }) },
-    safety: [
+    safety: shippedList('authentication safety', [
       authenticity,
       noReplay,
       honestMessagesGetThrough,
       sendersAdvance,
       verdictsFollowTheWindow,
-    ],
+    ]),
     liveness: [channelsRecover],
   }
 }

@@ -11,6 +11,7 @@ import {
   type WatchedNodes,
 } from '../../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { sortBy, sumBy } from '../../../simulator/data/collections.ts'
 import type { NodeId, NodeKind } from '../../../simulator/node/context.ts'
 import type { AttemptId } from '../../protocols/scheduling/state.ts'
@@ -180,11 +181,11 @@ export function createBatchInvariants(
   worker: NodeKind<BatchWorker>,
   cacheSize = 0,
 ): Property[] {
-  return [
+  return shippedList('createBatchInvariants', [
     commitsAreFenced(master),
     outcomesAreFinal(master),
     workersAreConsistent(worker, cacheSize),
-  ]
+  ])
 }
 
 /**

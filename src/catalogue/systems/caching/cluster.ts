@@ -1,4 +1,5 @@
 import type { SystemCluster } from '../../../problems/system-cluster.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { cluster } from '../../../simulator/node/define-node.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { type DatabaseOptions, database } from './database.ts'
@@ -46,14 +47,14 @@ export function cachingCluster(
     servers: [...caches, 'db'],
     client: { caches, database: 'db' },
     // A fill is the database read and cache `set` that follow a cache miss.
-    safety: [
+    safety: shippedList('caching safety', [
       noStaleSet,
       oneFillAtATime,
       readsReturnWrittenVersions,
       databasesKeepTheirLog,
       fillsAreFresh,
       webServersKeepTheOrder,
-    ],
+    ]),
     liveness: [invalidationsArrive],
   }
 }

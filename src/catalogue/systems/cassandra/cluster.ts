@@ -1,4 +1,5 @@
 import type { ServerNaming, SystemCluster } from '../../../problems/system-cluster.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { cluster } from '../../../simulator/node/define-node.ts'
 import * as is from '../../../simulator/options/checks.ts'
@@ -52,7 +53,7 @@ export function cassandraCluster<const Count extends number = 3, const Prefix ex
     nodes,
     servers,
     client: { servers },
-    safety: [
+    safety: shippedList('cassandra safety', [
       newerWritesStay,
       ringsAgree,
       acceptorsKeepPromises,
@@ -61,7 +62,7 @@ export function cassandraCluster<const Count extends number = 3, const Prefix ex
       responsesHaveQuorums,
       transactionsFollowPaxos,
       ringChangesAreOrdered,
-    ],
-    liveness: [ringChangesEnd, hintsAreDelivered],
+    ]),
+    liveness: shippedList('cassandra liveness', [ringChangesEnd, hintsAreDelivered]),
   }
 }

@@ -1,6 +1,7 @@
 import type { ServerNaming, SystemCluster } from '../../../problems/system-cluster.ts'
 import { raftInvariants } from '../../../protocols/raft/properties/invariants.ts'
 import { restrictToHost } from '../../../simulator/checkers/parts/part-properties.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { cluster } from '../../../simulator/node/define-node.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import {
@@ -41,12 +42,12 @@ export function checkpointLeaseCluster(
     nodes,
     servers: Object.keys(nodes),
     client: {},
-    safety: [
+    safety: shippedList('checkpoint-lease safety', [
       ...restrictToHost(checkpointingReplica, raftInvariants),
       oneCheckpointAtATime,
       leaderTakesNoCheckpoint,
       checkpointsFollowLeases,
-    ],
+    ]),
     liveness: [everyFollowerTakesACheckpoint],
   }
 }

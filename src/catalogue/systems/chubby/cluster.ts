@@ -1,5 +1,6 @@
 import type { ServerNaming, SystemCluster } from '../../../problems/system-cluster.ts'
 import { multiPaxosInvariants } from '../../../protocols/paxos/multi/invariants.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { cluster } from '../../../simulator/node/define-node.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { chubby } from './chubby.ts'
@@ -36,7 +37,7 @@ export function chubbyCluster(
     nodes,
     servers,
     client: { servers, ...(driftBound !== undefined && { driftBound }), ...(bug && { bug }) },
-    safety: [
+    safety: shippedList('chubby safety', [
       ...chubbySafety,
       failoverIsAcknowledgedFirst,
       ...clientInvariants,
@@ -44,7 +45,7 @@ export function chubbyCluster(
       mastersHonourLeases,
       locksAreConsistent,
       ...multiPaxosInvariants(count),
-    ],
+    ]),
     liveness: [masterServes],
   }
 }

@@ -7,6 +7,7 @@ import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory
 import { each } from '../../../simulator/checkers/each.ts'
 import { eventually } from '../../../simulator/checkers/eventually.ts'
 import type { Property } from '../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { chubby } from './chubby.ts'
@@ -95,4 +96,7 @@ export const masterServes = eventually(
 )
 
 /** The safety properties of a cell's master. `chubbyCluster` adds those in `invariants/` and of Paxos. */
-export const chubbySafety: readonly Property[] = [oneMasterAtATime, leasesAreNeverShortened]
+export const chubbySafety: readonly Property[] = shippedList('chubbySafety', [
+  oneMasterAtATime,
+  leasesAreNeverShortened,
+])

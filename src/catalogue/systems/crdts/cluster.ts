@@ -2,6 +2,7 @@ import { createRecoveryProperty } from '../../../problems/recovery-property.ts'
 import type { ServerNaming, SystemCluster } from '../../../problems/system-cluster.ts'
 import { isHealthy } from '../../../simulator/checkers/healthy-nodes.ts'
 import { createKindProperty, filterByKind } from '../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { cluster } from '../../../simulator/node/define-node.ts'
 import * as is from '../../../simulator/options/checks.ts'
@@ -114,11 +115,11 @@ export function crdtCluster(options: CrdtClusterOptions): SystemCluster<CrdtSess
     nodes,
     servers: Object.keys(nodes),
     client: { replica: Object.keys(nodes)[0]! },
-    safety: [
+    safety: shippedList('crdts safety', [
       dataMeansItsUpdates(replica.data),
       updatesAreCausal,
       ...(replica.deltas === false ? [] : [deltasHaveNoGaps]),
-    ],
-    liveness: [replicasConverge(replica.data), updatesPropagate],
+    ]),
+    liveness: shippedList('crdts liveness', [replicasConverge(replica.data), updatesPropagate]),
   }
 }

@@ -1,4 +1,5 @@
 import type { SystemCluster } from '../../../problems/system-cluster.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { Random } from '../../../simulator/kernel/random.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import type { NodeSpec } from '../../../simulator/node/definition.ts'
@@ -85,7 +86,7 @@ export function hdfsCluster<const Id extends NodeId, const Standby extends boole
       ]),
     ]),
     servers,
-    safety: [
+    safety: shippedList('hdfs safety', [
       ...hdfsSafety,
       ...(journalNodes.length > 0 ? [singleWriter, journalNodesKeepPromises] : []),
       repliesAreDurable,
@@ -93,7 +94,7 @@ export function hdfsCluster<const Id extends NodeId, const Standby extends boole
       commandsAreJustified(settings),
       replicasKeepTheirRecords,
       servedRecordsAreValid,
-    ],
+    ]),
     liveness: hdfsLiveness,
     machines: racks(options.racks),
     client: { nameNodes, packetSize, heartbeat, timeout, softLimit },

@@ -1,4 +1,5 @@
 import type { SystemCluster } from '../../../problems/system-cluster.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import type { KafkaClientOptions } from './clients/calls.ts'
 import { kafka } from './kafka.ts'
 import type { KafkaOptions } from './options.ts'
@@ -46,13 +47,13 @@ export function kafkaCluster<
     nodes,
     servers: Object.keys(nodes),
     client: {},
-    safety: [
+    safety: shippedList('kafka safety', [
       ...replication,
       ...rules,
       controllersFollowKRaft,
       brokersFollowTheMetadata,
       oneOwnerForEachPartition,
-    ],
+    ]),
     liveness: [partitionsRecover],
   }
 }

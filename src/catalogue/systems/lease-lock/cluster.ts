@@ -2,6 +2,7 @@ import type { ServerNaming, SystemCluster } from '../../../problems/system-clust
 import { raftInvariants } from '../../../protocols/raft/properties/invariants.ts'
 import { leaderIsElected } from '../../../protocols/raft/properties/properties.ts'
 import { restrictToHost } from '../../../simulator/checkers/parts/part-properties.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { cluster } from '../../../simulator/node/define-node.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import type { LeaseLockOptions } from './lock.ts'
@@ -36,7 +37,10 @@ export function leaseLockCluster(
     nodes,
     servers,
     client: { servers, ...(ttl !== undefined && { ttl }), ...(bug && { bug }) },
-    safety: [...restrictToHost(leaseServer, raftInvariants), renewalsAreConfirmed],
+    safety: shippedList('lease-lock safety', [
+      ...restrictToHost(leaseServer, raftInvariants),
+      renewalsAreConfirmed,
+    ]),
     liveness: restrictToHost(leaseServer, [leaderIsElected()]),
   }
 }

@@ -1,4 +1,5 @@
 import type { ServerNaming, SystemCluster } from '../../../problems/system-cluster.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { cluster } from '../../../simulator/node/define-node.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { type BackendOptions, backend } from './backend.ts'
@@ -60,7 +61,7 @@ export function loadBalancingCluster(
     nodes,
     servers: Object.keys(nodes),
     client: { to: ['lb'] },
-    safety: [
+    safety: shippedList('load-balancing safety', [
       loadsAreBounded,
       onlyFullServersArePassedOver,
       onlyUsableServersAreChosen,
@@ -73,7 +74,7 @@ export function loadBalancingCluster(
       healthFollowsChecks,
       balancersFollowTheirOptions,
       backendsFollowTheirOptions,
-    ],
+    ]),
     liveness: [balancersRecover],
   }
 }

@@ -2,6 +2,7 @@
 
 import type { CheckResult, NodeView, Property } from '../../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { getOrCreate, increment } from '../../../simulator/data/collections.ts'
 import type { AttemptId } from '../../protocols/scheduling/state.ts'
 import { checkOutputLocations, createBatchInvariants } from '../batch/invariants.ts'
@@ -84,9 +85,9 @@ function failuresAreCounted(maxAttempts: number): Property {
 }
 
 export function createMapReduceInvariants({ jobs, maxAttempts }: MapReduceSettings): Property[] {
-  return [
+  return shippedList('createMapReduceInvariants', [
     ...createBatchInvariants(mapReduceMaster, mapReduceWorker),
     mapOutputsAreTracked(jobs),
     failuresAreCounted(maxAttempts),
-  ]
+  ])
 }

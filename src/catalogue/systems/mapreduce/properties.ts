@@ -6,6 +6,7 @@ import {
   toViolationMessage,
   type WatchedNodes,
 } from '../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { capacityNeverExceeded } from '../../protocols/scheduling/properties.ts'
 import { readRecords } from '../batch/cluster.ts'
@@ -112,12 +113,12 @@ export function eachTaskCountsOnce(cluster: MapReduceCluster): Property {
 
 /** All safety properties of a MapReduce cluster. */
 export function mapReduceSafety(cluster: MapReduceCluster): Property[] {
-  return [
+  return shippedList('mapReduceSafety', [
     oneAttemptCommits(cluster),
     outputEqualsSequential(cluster),
     eachTaskCountsOnce(cluster),
     capacityNeverExceeded(mapReduceWorker),
-  ]
+  ])
 }
 
 /** Every job ends, and none fails. */

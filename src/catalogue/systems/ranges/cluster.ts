@@ -2,6 +2,7 @@ import type { SystemCluster } from '../../../problems/system-cluster.ts'
 import { leaseEndsBeforeElection } from '../../../protocols/raft/properties/invariants.ts'
 import { raftSafety, raftStatesAgree } from '../../../protocols/raft/properties/properties.ts'
 import { restrictToHost } from '../../../simulator/checkers/parts/part-properties.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { cluster } from '../../../simulator/node/define-node.ts'
 import * as is from '../../../simulator/options/checks.ts'
@@ -52,14 +53,14 @@ export function rangeCluster(
     servers: [...stores, 'driver'],
     stores,
     client: { driver: 'driver', ...bugOption },
-    safety: [
+    safety: shippedList('ranges safety', [
       ...restrictToHost(rangeStore, [...raftSafety, raftStatesAgree, leaseEndsBeforeElection]),
       eachKeyHasOneRange,
       foundingMembersAgree,
       movesWaitForSplits,
       rangesHandOverTheirKeys,
       tombstonesAreKept,
-    ],
-    liveness: [everyKeyIsServed(), mergedRangesAreRemoved],
+    ]),
+    liveness: shippedList('ranges liveness', [everyKeyIsServed(), mergedRangesAreRemoved]),
   }
 }

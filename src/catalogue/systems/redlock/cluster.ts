@@ -1,6 +1,7 @@
 import type { SystemCluster } from '../../../problems/system-cluster.ts'
 import { oneHolderAtATime } from '../../../problems/workloads/lock-properties.ts'
 import { eventually } from '../../../simulator/checkers/eventually.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { cluster } from '../../../simulator/node/define-node.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { type InstanceOptions, instanceShape, redlockInstance } from './instance.ts'
@@ -42,7 +43,11 @@ export function redlockCluster(options: RedlockClusterOptions = {}): SystemClust
     nodes,
     servers,
     client: { servers, ...(ttl !== undefined && { ttl }) },
-    safety: [{ ...oneHolderAtATime, optionalKinds: oneHolderAtATime.kinds }],
-    liveness: [{ ...lockIsGranted, optionalKinds: lockIsGranted.kinds }],
+    safety: shippedList('redlock safety', [
+      { ...oneHolderAtATime, optionalKinds: oneHolderAtATime.kinds },
+    ]),
+    liveness: shippedList('redlock liveness', [
+      { ...lockIsGranted, optionalKinds: lockIsGranted.kinds },
+    ]),
   }
 }

@@ -1,4 +1,5 @@
 import type { SystemCluster } from '../../../problems/system-cluster.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import type { NodeSpec } from '../../../simulator/node/definition.ts'
 import type { SearchClientOptions } from './client.ts'
 import { leavesKeepWorking, queriesAreAccountedFor } from './invariants.ts'
@@ -47,7 +48,7 @@ export function searchCluster(
     nodes,
     servers: ['root', ...leaves.flat()],
     client: { retryEvery: 2 * settings.deadline },
-    safety: [
+    safety: shippedList('search safety', [
       eachDocumentOnce,
       // Shard-local scores rank differently by design.
       ...(scoring === 'global' ? [properties.topKOfOneIndex] : []),
@@ -56,7 +57,7 @@ export function searchCluster(
       properties.hedgesWithinBudget,
       queriesAreAccountedFor,
       leavesKeepWorking,
-    ],
+    ]),
     liveness: [everyShardResponds],
   }
 }

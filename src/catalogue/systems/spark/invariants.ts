@@ -4,6 +4,7 @@
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
 import type { CheckResult, NodeView, Property } from '../../../simulator/checkers/property.ts'
 import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { increment } from '../../../simulator/data/collections.ts'
 import type { AttemptId } from '../../protocols/scheduling/state.ts'
 import { checkOutputLocations, createBatchInvariants } from '../batch/invariants.ts'
@@ -199,10 +200,10 @@ function reportsAreCounted(settings: SparkSettings): Property {
 }
 
 export function createSparkInvariants(settings: SparkSettings): Property[] {
-  return [
+  return shippedList('createSparkInvariants', [
     ...createBatchInvariants(sparkDriver, sparkExecutor, settings.cacheSize),
     mapOutputsAreTracked(settings),
     rollbacksAreComplete(settings),
     reportsAreCounted(settings),
-  ]
+  ])
 }

@@ -7,6 +7,7 @@ import {
   toViolationMessage,
   type WatchedNodes,
 } from '../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { fingerprint } from '../../../simulator/data/fingerprint.ts'
 import { capacityNeverExceeded } from '../../protocols/scheduling/properties.ts'
 import {
@@ -216,13 +217,13 @@ export const eachPartitionCanBeComputed = alwaysWithMemory(
 
 /** All safety properties of a Spark cluster. */
 export function sparkSafety(cluster: SparkCluster): Property[] {
-  return [
+  return shippedList('sparkSafety', [
     outputCommitsOnce,
     resultsEqualLocalRun(cluster),
     updatesApplyOnce(cluster),
     eachPartitionCanBeComputed,
     capacityNeverExceeded(sparkExecutor),
-  ]
+  ])
 }
 
 /** Every program finishes without throwing. */

@@ -1,4 +1,5 @@
 import type { ServerNaming, SystemCluster } from '../../../problems/system-cluster.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { cluster } from '../../../simulator/node/define-node.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import type { ZookeeperClientOptions } from './client.ts'
@@ -41,7 +42,7 @@ export function zookeeperCluster(
     nodes,
     servers,
     client: { servers },
-    safety: [
+    safety: shippedList('zookeeper safety', [
       ...zabInvariants,
       ...quorumInvariants,
       fifoClientOrder,
@@ -49,7 +50,7 @@ export function zookeeperCluster(
       ...serverInvariants,
       { ...notificationBeforeChange, optionalKinds: notificationBeforeChange.kinds },
       { ...oneLiveSessionPerLock, optionalKinds: oneLiveSessionPerLock.kinds },
-    ],
+    ]),
     liveness: [everyServerIsSynchronized()],
   }
 }

@@ -9,6 +9,7 @@ import {
   filterByKind,
   type Property,
 } from '../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { getSessionId, zookeeperLock } from './lock.ts'
 import type { SessionId, Submission } from './messages.ts'
 import type { ZookeeperServer } from './state.ts'
@@ -143,11 +144,11 @@ const holdersOwnTheirZnodes: Property = {
   optionalKinds: [zookeeperLock.kind],
 }
 
-export const serverInvariants: readonly Property[] = [
+export const serverInvariants: readonly Property[] = shippedList('serverInvariants', [
   ephemeralsHaveSessions,
   treeIsWellFormed,
   sessionIdsAreUnique,
   clientsMayBeServed,
   closedSessionsAreForgotten,
   holdersOwnTheirZnodes,
-]
+])

@@ -1,4 +1,3 @@
-import type { SavedOutcome } from '../../../corpus/replay-saved.ts'
 import type { Batch } from '../../../explore/batch.ts'
 import { evaluateBatch } from '../../../explore/batch-verdict.ts'
 import {
@@ -8,23 +7,21 @@ import {
   searchKinds,
   searchTraits,
 } from '../../../explore/run-kinds.ts'
-import type { ScenarioOutcome } from '../../../runner/campaign/parallel-campaign.ts'
 import { writeJsonLine } from '../../output/console.ts'
-import { listDiagnostics } from '../../output/diagnostic-report.ts'
 import { summarizeMetrics } from '../../output/metrics-report.ts'
-import { getStatus } from '../../output/verdict-table.ts'
+import type { DecidedOutcome } from '../../output/verdict-table.ts'
 
 /**
  * Prints one JSON line for the scenario and one for each failing seed. In the output, `games`
  * counts guided runs, `neverMet` lists missed fault coverage points, `judgements` holds
  * the results of statistical properties, and `situations` counts abstract states.
  */
-export function printJson(outcome: ScenarioOutcome, saved: readonly SavedOutcome[]): void {
-  const { file, scenario, batch, runError, novelty } = outcome
+export function printJson(outcome: DecidedOutcome): void {
+  const { file, scenario, batch, runError, novelty, decision } = outcome
   const { seeds, passed, failed, undecided, events, games, hash, faults, properties } = batch
   const { notExercised, neverMet, judgements } = evaluateBatch(scenario, batch)
   // The JSON's name for "passed": the results match what the scenario declares.
-  const asDeclared = getStatus(outcome, saved) === 'passed'
+  const asDeclared = decision.verdict === 'passed'
   const measures = summarizeMetrics(batch)
   writeJsonLine({
     type: 'scenario',
@@ -43,7 +40,7 @@ export function printJson(outcome: ScenarioOutcome, saved: readonly SavedOutcome
     notExercised,
     neverMet,
     ...(batch.callCoverage && { callCoverage: batch.callCoverage }),
-    diagnostics: listDiagnostics(outcome),
+    diagnostics: decision.diagnostics,
     ...(Object.keys(measures).length > 0 && { measures }),
     ...(Object.keys(judgements).length > 0 && { judgements }),
     // `novelty` estimates how likely another seed is to add coverage.

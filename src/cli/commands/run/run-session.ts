@@ -37,6 +37,7 @@ import { createInterruptSignal, type ExitCode, exitCodes } from '../../exit-code
 import { type ExportOptions, parseExportTarget } from '../../options/export-target.ts'
 import { getSeedArgs } from '../../options/parameters.ts'
 import { parseReporters, type ReporterOptions, type Reporters } from '../../options/reporters.ts'
+import { namesOneSeed } from '../../options/seeds.ts'
 import { console, unfilteredConsole, writeJsonLine } from '../../output/console.ts'
 import {
   formatRunDetails,
@@ -45,6 +46,7 @@ import {
   type RunReport,
 } from '../../output/run-report.ts'
 import {
+  type DecidedOutcome,
   formatFailureReport,
   formatStuckSeed,
   formatUnsavedHint,
@@ -52,13 +54,14 @@ import {
 import { requireReportName, writeReport } from '../../pages/html-report.ts'
 import { formatAnnotations } from '../../reporters/github-actions.ts'
 import { formatJunit } from '../../reporters/junit.ts'
-import { adjustExitCodeIfIncomplete, computeExitCode, GAVE_UP } from './run-exit-code.ts'
 import { printJson } from './run-json.ts'
 import { type ProgressGoal, RunProgress } from './run-progress.ts'
+import { decideOutcome, GAVE_UP, selectExitCode } from './run-verdict.ts'
 
 /** The reporting options shared by `run` and `merge`. */
 export interface ReportingOptions extends ReporterOptions, ExportOptions {
   readonly verbose?: true
+  readonly seed?: string
   /** Exit as undecided if a fault was never injected or a property never evaluated. */
   readonly strict?: true
   readonly report?: string | undefined
@@ -184,7 +187,7 @@ export class RunSession {
   ): Promise<ExitCode> {
     const { options, signal, scenarios, replayed, unreadable } = this
     const scenarioCount = scenarios.length
-    const { outcomes, elapsedMs } = await this.collect(pending)
+    const { outcomes, elapsedMs } = await this.collect(pending, namesOneSeed(seeds, options))
     const status = this.progress.line
     status.showIfSlow(() => 'repeating and saving the failures')
     if (outcomes.some(({ scenario, batch }) => batch.failed > 0 && hasExternalNodes(scenario)))
@@ -192,18 +195,15 @@ export class RunSession {
     const failures = await this.saveAndDescribeFailures(outcomes, until).finally(() =>
       status.clear(),
     )
-    const strict = options.strict ?? false
     const isComplete =
       outcomes.length === scenarioCount && outcomes.every(({ complete }) => complete)
-    const verdictCode = computeExitCode(outcomes, replayed, unreadable, strict)
-    const code = adjustExitCodeIfIncomplete(signal, verdictCode, isComplete)
+    const code = selectExitCode(signal, { outcomes, saved: replayed, unreadable, isComplete })
     const report: RunReport = {
       scenarios,
       outcomes,
       failures,
       saved: replayed,
       unreadable,
-      strict,
       verbose: options.verbose ?? false,
       elapsedMs,
       code,
@@ -227,9 +227,11 @@ export class RunSession {
   /** Prints each outcome's warnings and JSON as it arrives. */
   private async collect(
     pending: AsyncIterable<ScenarioOutcome>,
-  ): Promise<{ outcomes: ScenarioOutcome[]; elapsedMs: number[] }> {
+    isNamedSeed: boolean,
+  ): Promise<{ outcomes: DecidedOutcome[]; elapsedMs: number[] }> {
     const { options, signal, replayed } = this
-    const outcomes: ScenarioOutcome[] = []
+    const policy = { saved: replayed, isStrict: options.strict ?? false, namesOneSeed: isNamedSeed }
+    const outcomes: DecidedOutcome[] = []
     const elapsedMs: number[] = []
     let previousTime = Date.now()
     for await (const receivedOutcome of pending) {
@@ -239,14 +241,12 @@ export class RunSession {
       previousTime += elapsedMs.at(-1)!
       // After an interruption, a scenario may have finished its seeds but not the guided
       // runs that follow them.
-      const outcome = addStaleFailures(
-        signal.aborted ? { ...receivedOutcome, complete: false } : receivedOutcome,
-        replayed,
-      )
+      const received = signal.aborted ? { ...receivedOutcome, complete: false } : receivedOutcome
+      const outcome = decideOutcome(addStaleFailures(received, replayed), policy)
       outcomes.push(outcome)
       if (outcome.slowProperty)
         this.warn(describeSlowProperty(outcome.file.name, outcome.slowProperty))
-      if (options.json) printJson(outcome, replayed)
+      if (options.json) printJson(outcome)
     }
     this.progress.line.clear()
     return { outcomes, elapsedMs }

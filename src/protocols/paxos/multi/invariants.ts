@@ -2,6 +2,7 @@ import { createReadInvariant } from '../../../problems/confirmed-reads.ts'
 import { createLeaseInvariant } from '../../../problems/leases.ts'
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
 import type { Property } from '../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import { checkDeciders, type Deciders, formsQuorum } from '../acceptor-quorums.ts'
 import { type Ballot, compareBallots, formatBallot } from '../ballot.ts'
@@ -74,7 +75,7 @@ const leaseEndsBeforeElection = createLeaseInvariant<MultiPaxosNode, MultiPaxosO
  */
 export function multiPaxosInvariants(replicas: Deciders): readonly Property[] {
   checkDeciders(replicas, 'multiPaxosInvariants(replicas)')
-  return [
+  return shippedList('multiPaxosInvariants', [
     multiPaxosStateMachineSafety,
     multiPaxosStatesAgree,
     ...multiPaxosRules(replicas),
@@ -82,7 +83,7 @@ export function multiPaxosInvariants(replicas: Deciders): readonly Property[] {
     oneValueChosenPerSlot(replicas),
     leaderLearnsOnlyOwnProposals,
     leaseEndsBeforeElection,
-  ]
+  ])
 }
 
 /** Without a master lease, a phase 2 quorum confirms the leader before it answers a read. */

@@ -8,6 +8,7 @@ import {
   createMemoryProperty,
   type Property,
 } from '../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { fingerprint } from '../../../simulator/data/fingerprint.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
 import {
@@ -32,11 +33,11 @@ import type { MultiPaxosNode } from './state.ts'
  */
 export function multiPaxosRules(replicas: Deciders): readonly Property[] {
   checkDeciders(replicas, 'multiPaxosRules(replicas)')
-  return [
+  return shippedList('multiPaxosRules', [
     majorityPromisesFirst(replicas),
     acceptedValuesAreKept(replicas),
     onlyChosenIsApplied(replicas),
-  ]
+  ])
 }
 
 /** A leader has promises for its ballot from a quorum (Lamport 2001, §2.2 and §3). */

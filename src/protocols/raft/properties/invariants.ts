@@ -5,6 +5,7 @@ import { createReadInvariant } from '../../../problems/confirmed-reads.ts'
 import { createLeaseInvariant } from '../../../problems/leases.ts'
 import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
 import type { Property } from '../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { formatTime } from '../../../simulator/kernel/time.ts'
 import { getCurrentConfiguration } from '../log.ts'
 import { isMajority } from '../membership/configuration.ts'
@@ -80,7 +81,7 @@ export const readsAreConfirmed: Property = createReadInvariant<RaftServer, Setti
  * The invariants of `raft()`, except `followersKeepEntries` and `readsAreConfirmed`.
  * They hold for all options, and a violation is reported at the step that breaks a rule.
  */
-export const raftInvariants: readonly Property[] = [
+export const raftInvariants: readonly Property[] = shippedList('raftInvariants', [
   ...raftSafety,
   raftStatesAgree,
   votesAreKept,
@@ -94,4 +95,4 @@ export const raftInvariants: readonly Property[] = [
   confirmedRoundsWereSent,
   noVoteDuringLease,
   leaseEndsBeforeElection,
-]
+])

@@ -20,6 +20,7 @@ import {
   type NodeView,
   type Property,
 } from '../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { clone } from '../../../simulator/data/clone.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
 import type { NodeId, NodeKind } from '../../../simulator/node/context.ts'
@@ -367,13 +368,13 @@ function createCommitIndexGrows(kind: NodeKind<RaftState>): Property {
  *   holds: [...raftSafety],
  * })
  */
-export const raftSafety: readonly Property[] = [
+export const raftSafety: readonly Property[] = shippedList('raftSafety', [
   electionSafety,
   leaderAppendOnly,
   logMatching,
   leaderCompleteness,
   raftStateMachineSafety,
-]
+])
 
 /**
  * Returns `raftSafety`, `votesAreKept` and `commitIndexGrows` for your own Raft implementation. Its
@@ -381,7 +382,7 @@ export const raftSafety: readonly Property[] = [
  * own data, such as acknowledgements or an `applied` flag, outside them.
  */
 export function raftProperties(kind: NodeKind<RaftState>): readonly Property[] {
-  return [
+  return shippedList('raftProperties', [
     createElectionSafety(kind),
     createLeaderAppendOnly(kind),
     createWholeLogMatching(kind),
@@ -389,7 +390,7 @@ export function raftProperties(kind: NodeKind<RaftState>): readonly Property[] {
     createStateMachineSafety(kind),
     createVotesAreKept(kind),
     createCommitIndexGrows(kind),
-  ]
+  ])
 }
 
 /** Once faults stop, a leader is elected that a majority of its configuration follows. */

@@ -47,6 +47,7 @@ export function applyStep<State, Input, Output>(
   if (hasOutput || startsWithValue)
     emitDiagnostic({
       code: 'checker-assumption',
+      case: 'unsound-check',
       subject: `${model.name}/undefined-state`,
       message: `the step of the model '${model.name}' returned nothing, which was taken for its next state. ${advice}`,
     })

@@ -58,6 +58,8 @@ export interface PropertyReport {
   readonly exercised: number
   /** For statistical properties, this run's measurement. */
   readonly measured?: { readonly value: number; readonly unit: string }
+  /** @internal Set if the check of the history ran out of budget. */
+  readonly isOverBudget?: true
 }
 
 export interface UnmetGoal {
@@ -79,6 +81,7 @@ export class PropertyChecker {
   isCompletedEarly = false
   /** Whether some property could not be decided within its budget. */
   undecided = false
+  private readonly overBudget = new Set<string>()
   /** Whether a predicate has read a node's clock, so that the run must call `passTime`. */
   isClockRead = false
   /** The error behind the violation that has `thrownBy`. */
@@ -401,8 +404,10 @@ export class PropertyChecker {
       const { name, type } = tracked.property
       if (type === 'always' && this.prefixChecks?.includes(name) === false) continue
       const message = callMonitor(tracked, () => tracked.monitor.ended?.(ending) ?? null)
-      if (message === undecided) this.undecided = true
-      else if (message !== null) {
+      if (message === undecided) {
+        this.undecided = true
+        if (type === 'history') this.overBudget.add(name)
+      } else if (message !== null) {
         const { monitor } = tracked
         // `explained` computes a fuller message, which is costly and so deferred.
         const explain =
@@ -425,6 +430,7 @@ export class PropertyChecker {
         violated,
         exercised: property.name === noCrash.name ? events : monitor.exercised() + skipped,
         ...(measured && { measured }),
+        ...(this.overBudget.has(property.name) && { isOverBudget: true }),
       }
     })
   }

@@ -3,17 +3,55 @@
 // `reaches` (must occur in some run).
 
 import type { Property } from '../../checkers/property.ts'
+import { formatValue } from '../../data/format.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { parseName } from '../../kernel/nearest.ts'
+import type { NodeSpec } from '../../node/definition.ts'
 import type { Parameters, Scenario, Variable } from './scenario.ts'
 
 /**
  * Rebuilds the scenario with some parameters fixed to other values. They are removed from `swarm`,
  * the candidate values from which each seed draws its parameters, and from `verify.parameters`. The
  * overrides of a copy, such as `{ ...base, holds: [one] }`, are kept.
- * @throws UsageError for an unknown parameter, or a value whose type differs from its default's.
+ * @throws UsageError for an unknown parameter, a value whose type differs from its default's, or one
+ *   that would change the nodes of a copy that has its own.
  */
 export function withParameters(scenario: Scenario, values: Parameters): Scenario {
+  checkParameters(scenario, values)
+  requireEffectOnNodes(scenario, values)
+  return fixParameters(scenario, values)
+}
+
+/** @throws UsageError if the values change a node, but a copy of the scenario keeps it as it was. */
+export function requireEffectOnNodes(
+  { title, nodes, variable }: Scenario,
+  values: Parameters,
+): void {
+  const { original, parameters, build } = variable!
+  if (nodes === original.nodes) return
+  const rebuilt = build({ ...parameters, ...values }).nodes
+  // As text, because each build has its own functions.
+  const describe = (spec: NodeSpec | undefined) => spec && formatValue(spec.options)
+  const kept = Object.keys({ ...original.nodes, ...rebuilt }).find((id) => {
+    const before = describe(original.nodes[id])
+    return describe(rebuilt[id]) !== before && describe(nodes[id]) === before
+  })
+  if (kept !== undefined)
+    throw new UsageError(
+      `Expected ${Object.keys(values).join(', ')} to change the node ${kept} of '${title}', but this copy of the scenario has its own nodes, which parameters do not reach. Change the nodes in the scenario's function instead.`,
+    )
+}
+
+/** The `fixed` values of the scenarios that no longer draw some parameter of their `swarm`. */
+const narrowingValues = new WeakSet<Parameters>()
+
+/** Whether a parameter is fixed that seeds would otherwise draw, such as a suite's fault profile. */
+export function narrowsSwarm({ variable }: Scenario): boolean {
+  return variable?.fixed !== undefined && narrowingValues.has(variable.fixed)
+}
+
+/** `withParameters` for values that the scenario may draw itself, which a copy's nodes may ignore. */
+export function fixParameters(scenario: Scenario, values: Parameters): Scenario {
   checkParameters(scenario, values)
   /** Returns the same object if nothing is fixed, so that it does not count as an override. */
   const omitFixed = <Fields extends object>(fields: Fields, key: keyof Fields): Fields => {
@@ -26,10 +64,13 @@ export function withParameters(scenario: Scenario, values: Parameters): Scenario
     verify: omitFixed(built.verify!, 'parameters'),
   })
   const source = scenario.variable!
+  const fixed = { ...source.fixed, ...values }
+  const isDrawn = (name: string) => (scenario.swarm?.[name]?.length ?? 0) > 1
+  if (narrowsSwarm(scenario) || Object.keys(values).some(isDrawn)) narrowingValues.add(fixed)
   // Every variant of the result has these values fixed too.
   const build = (parameters: Parameters): Scenario => {
     const built = source.build(parameters)
-    const variable = { ...built.variable!, build, fixed: { ...source.fixed, ...values } }
+    const variable = { ...built.variable!, build, fixed }
     variable.original = { ...fixValues(built), variable }
     return variable.original
   }
@@ -89,7 +130,7 @@ export function listProperties({ holds, violates, reaches }: Scenario): Property
  * failure replays on the original scenario.
  */
 export function pinParameters(scenario: Scenario, values: Parameters): Scenario {
-  const variant = withParameters(scenario, values)
+  const variant = fixParameters(scenario, values)
   const pinned = Object.entries(values).map(([name, value]) => [name, [value]] as const)
   return { ...variant, swarm: { ...variant.swarm, ...Object.fromEntries(pinned) } }
 }

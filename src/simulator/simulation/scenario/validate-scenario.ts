@@ -225,7 +225,7 @@ function createIgnoredInput(subject: string, message: string): Diagnostic {
   return { code: 'ignored-input', subject, message }
 }
 
-function checkDiagnosticLevels(value: unknown, where: string): unknown {
+export function checkDiagnosticLevels(value: unknown, where: string): unknown {
   const checkLevel = is.oneOf(['off', 'warn', 'error'])
   if (!is.isObject(value)) return checkLevel(value, where)
   for (const key of Object.keys(value))

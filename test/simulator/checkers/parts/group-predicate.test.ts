@@ -114,7 +114,10 @@ const createScenario = (steps, fields) =>
 
 /** Whether a run and a search violate the property. */
 function findViolations(name, steps) {
-  const subject = createScenario(steps, { holds: [properties[name]] })
+  const subject = createScenario(steps, {
+    holds: [properties[name]],
+    diagnostics: { 'not-exercised': steps.length === 0 ? 'warn' : undefined },
+  })
   const { verdict, violations } = verify(subject)
   expect(verdict).not.toBe('undecided')
   for (const { replays } of violations) expect(replays).toBe(true)

@@ -112,7 +112,7 @@ it.each([
 })
 
 it('compares an array of counts by position, and refuses one that changes its length', () => {
-  expect(compareViews([[1, 0], 'x'], [[0, 1], 'y'])).toEqual(['passed', 'verified'])
+  expect(compareViews([[1, 0], 'x'], [[0, 1], 'y'])).toEqual(['passed', 'undecided'])
   expect(() => compareViews([[1, 0], 'x'], [[0, 1, 2], 'y'])).toThrow('version vector')
 })
 
@@ -136,6 +136,8 @@ it.each([
       faults: [at(ms(10), crash('n1', { lasts: ms(10) }))],
       until: seconds(1),
       verify: { crashes: 1 },
+      // Only a comparison of two replicas counts as exercising the property.
+      diagnostics: { 'not-exercised:same': 'off' },
       holds: [
         convergent('same', logging, { updates: ({ log }) => log, state: ({ count }) => count }),
       ],

@@ -16,7 +16,7 @@ import {
 import { describe, expect, it } from 'vitest'
 import { evaluateBatch, listIdleCallbacks } from '../../../../src/explore/batch-verdict.ts'
 import { runCampaign } from '../../../../src/explore/campaign.ts'
-import { listUnmetExpectations } from '../../../../src/explore/unmet-expectations.ts'
+import { decideCampaign } from '../../../../src/explore/verdict.ts'
 import { create, holds, kind, yes } from '../ticking-scenario.ts'
 
 const runSeeds = (model) =>
@@ -68,7 +68,7 @@ describe('a callback that selects nothing in a campaign', () => {
     expect(list(() => null)).not.toContain(name)
   })
 
-  it('does not fail a test, since a view may have to stay undefined', () => {
+  it('leaves a test undecided, unless it accepts that the view must stay undefined', () => {
     const property = alwaysStep(
       'p',
       kind,
@@ -77,7 +77,9 @@ describe('a callback that selects nothing in a campaign', () => {
     )
     const model = create({ holds: [property] })
     const { batch } = runCampaign(model, { seeds: [1], firstGuidedRun: null })
-    expect(listUnmetExpectations(model, batch, 'each')).toEqual([])
+    expect(decideCampaign(model, batch).verdict).toBe('undecided')
+    const diagnostics = { 'not-exercised:p/view': 'off' } as const
+    expect(decideCampaign({ ...model, diagnostics }, batch).verdict).toBe('passed')
     expect(listNotExercised(model)).toEqual([])
   })
 

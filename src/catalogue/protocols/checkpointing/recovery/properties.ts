@@ -9,6 +9,7 @@ import {
   type NodeView,
   type Property,
 } from '../../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
 import { formatValue } from '../../../../simulator/data/format.ts'
 import * as is from '../../../../simulator/options/checks.ts'
 import type { GlobalState } from '../process.ts'
@@ -70,7 +71,10 @@ export const neededMessagesAreKept = always(
 )
 
 /** The invariants of rollback recovery. */
-export const recoveryInvariants: readonly Property[] = [nobodyIsAnOrphan, neededMessagesAreKept]
+export const recoveryInvariants: readonly Property[] = shippedList('recoveryInvariants', [
+  nobodyIsAnOrphan,
+  neededMessagesAreKept,
+])
 
 /**
  * Checks that an invariant of the crash-free computation, such as

@@ -4,6 +4,7 @@
 import { always } from '../../../../simulator/checkers/always.ts'
 import { eventually } from '../../../../simulator/checkers/eventually.ts'
 import { createKindProperty, type Property } from '../../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
 import type { Micros } from '../../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../../simulator/node/context.ts'
 import * as is from '../../../../simulator/options/checks.ts'
@@ -75,11 +76,11 @@ export const checkpointsAreConsistent = createKindProperty(
 )
 
 /** The invariants of checkpointed streams. */
-export const streamInvariants: readonly Property[] = [
+export const streamInvariants: readonly Property[] = shippedList('streamInvariants', [
   effectsAreExactlyOnce,
   outputIsExactlyOnce,
   checkpointsAreConsistent,
-]
+])
 
 /** Liveness: at least `checkpoints` checkpoints complete, within `within` µs after faults stop. */
 export function streamGoesOn(options: {

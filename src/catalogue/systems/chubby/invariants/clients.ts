@@ -9,6 +9,7 @@ import {
   type NodeView,
   type Property,
 } from '../../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
 import { chubby, getDatabase } from '../chubby.ts'
 import { chubbyClient } from '../client.ts'
 import type { ChubbyClient } from '../client-state.ts'
@@ -175,10 +176,10 @@ const sessionsAreNotResumed: Property = {
   optionalKinds: [chubbyClient.kind],
 }
 
-export const clientInvariants: readonly Property[] = [
+export const clientInvariants: readonly Property[] = shippedList('clientInvariants', [
   cachedCopiesAreCurrent,
   acknowledgementsAreGenuine,
   handlesAreRegistered,
   jeopardyBlocksClients,
   sessionsAreNotResumed,
-]
+])

@@ -2,6 +2,7 @@
 
 import { alwaysWithMemory } from '../../../../simulator/checkers/always-with-memory.ts'
 import { createKindProperty, type Property } from '../../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
 import { chubby, getDatabase } from '../chubby.ts'
 import { type Database, findLock } from '../database.ts'
 import type { Path } from '../messages.ts'
@@ -136,12 +137,12 @@ const deposedMastersAreSilent = createKindProperty('a deposed master is silent',
   },
 })
 
-export const masterInvariants: readonly Property[] = [
+export const masterInvariants: readonly Property[] = shippedList('masterInvariants', [
   deposedMastersAreSilent,
   changesWaitForCaches,
   openFilesAreKept,
   noWorkIsForgotten,
-]
+])
 
 /**
  * In the latest master's database, a lock has one exclusive holder or only shared ones, its holders

@@ -5,6 +5,7 @@ import {
   filterByKind,
   type Property,
 } from '../../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
 import { areIntact, type BlockId, countRecords } from '../blocks.ts'
 import { dataNode } from '../data-node/data-node.ts'
 import { nameNode } from '../name-node/name-node.ts'
@@ -116,9 +117,9 @@ export const survivesTheLossOfARack = createFinalStateProperty(
 )
 
 /** All HDFS liveness properties. The run must leave the cluster enough time to recover. */
-export const hdfsLiveness: readonly Property[] = [
+export const hdfsLiveness: readonly Property[] = shippedList('hdfsLiveness', [
   safeModeEnds,
   everyFileGetsClosed,
   everyBlockRegainsItsFactor,
   survivesTheLossOfARack,
-]
+])

@@ -4,6 +4,7 @@
 import type { History, Operation } from '../../../../simulator/checkers/history.ts'
 import { createHistoryProperty } from '../../../../simulator/checkers/history-property.ts'
 import type { Property } from '../../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
 import { appendTo, sortBy } from '../../../../simulator/data/collections.ts'
 import { fingerprint } from '../../../../simulator/data/fingerprint.ts'
 import type { HdfsAnswer, HdfsRequest } from '../requests.ts'
@@ -174,8 +175,8 @@ export const oneLeaseHolder = createPerFileProperty('one lease holder', ({ event
 })
 
 /** The guarantees for readers, checked on the history of `hdfsUser`. */
-export const hdfsReads: readonly Property[] = [
+export const hdfsReads: readonly Property[] = shippedList('hdfsReads', [
   readConsistency,
   flushedRecordsAreDurable,
   oneLeaseHolder,
-]
+])

@@ -8,6 +8,7 @@ import {
   type NodeView,
   type Property,
 } from '../../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
 import { areIntact, type Block, type BlockId, countRecords } from '../blocks.ts'
 import { dataNode } from '../data-node/data-node.ts'
 import type { DataNode, Replica } from '../data-node/state.ts'
@@ -180,10 +181,10 @@ export const noReplicationBeforeTheThreshold = createAuditLogProperty(
 )
 
 /** The safety properties that hold in any HDFS cluster. */
-export const hdfsSafety: readonly Property[] = [
+export const hdfsSafety: readonly Property[] = shippedList('hdfsSafety', [
   noNamespaceChangeLost,
   replicasAgree,
   closedFileReadsBack,
   noBlockLosesItsLastReplica,
   noReplicationBeforeTheThreshold,
-]
+])

@@ -4,6 +4,7 @@
 
 import { alwaysWithMemory } from '../../../../simulator/checkers/always-with-memory.ts'
 import type { CheckResult, Property } from '../../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
 import type { KafkaController } from '../controller/state.ts'
 import { kafkaController } from '../kafka.ts'
 import { type Entry, findEpochEnd, type Log, read } from '../log/log.ts'
@@ -171,7 +172,7 @@ export const oneControllerAnEpoch = alwaysWithMemory(
  * Kafka's safety properties. They assume no unclean election, and that fewer than min ISR replicas
  * lose unflushed records at a time.
  */
-export const kafkaSafety: readonly Property[] = [
+export const kafkaSafety: readonly Property[] = shippedList('kafkaSafety', [
   leaderCompleteness,
   leaderCandidateCompleteness,
   replicationQuorumSuperset,
@@ -179,7 +180,7 @@ export const kafkaSafety: readonly Property[] = [
   logMatching,
   metadataLogMatching,
   oneControllerAnEpoch,
-]
+])
 
 /**
  * A follower really has the records that its leader believes it has fetched, unless the follower
@@ -211,4 +212,7 @@ export const fetchOffsetsAreTrue = createCommitProperty(
  * `kafkaSafety` plus `fetchOffsetsAreTrue`, which detects a replication bug before it causes an
  * incorrect commit.
  */
-export const kafkaInvariants: readonly Property[] = [...kafkaSafety, fetchOffsetsAreTrue]
+export const kafkaInvariants: readonly Property[] = shippedList('kafkaInvariants', [
+  ...kafkaSafety,
+  fetchOffsetsAreTrue,
+])

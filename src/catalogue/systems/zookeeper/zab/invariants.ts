@@ -1,6 +1,7 @@
 import { always } from '../../../../simulator/checkers/always.ts'
 import { alwaysStep } from '../../../../simulator/checkers/always-step.ts'
 import { createKindProperty, type Property } from '../../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
 import { formatZxid, isEstablished } from './delivery-observer.ts'
 import { isSameZxid, logLength, zxidAt } from './history.ts'
 import { zabSafety } from './properties.ts'
@@ -64,7 +65,10 @@ const currentEpochsIncrease = alwaysStep(
   (before, after, { id }) => after >= before || `${id} goes back from epoch ${before} to ${after}`,
 )
 
-export const quorumInvariants: readonly Property[] = [stepsHaveMajorities, currentEpochsIncrease]
+export const quorumInvariants: readonly Property[] = shippedList('quorumInvariants', [
+  stepsHaveMajorities,
+  currentEpochsIncrease,
+])
 
 /** A server's promised epoch never decreases, and its current epoch never exceeds it. */
 export const epochPromisesAreKept = alwaysStep(
@@ -95,8 +99,8 @@ export const acknowledgedIsLogged = always('acknowledged is logged', zab, (_serv
 })
 
 /** `zabSafety` plus two invariants that detect a bug before it causes an incorrect delivery. */
-export const zabInvariants: readonly Property[] = [
+export const zabInvariants: readonly Property[] = shippedList('zabInvariants', [
   ...zabSafety,
   epochPromisesAreKept,
   acknowledgedIsLogged,
-]
+])

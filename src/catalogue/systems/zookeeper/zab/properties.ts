@@ -6,6 +6,7 @@ import { alwaysWithMemory } from '../../../../simulator/checkers/always-with-mem
 import { type EventuallyOptions, eventually } from '../../../../simulator/checkers/eventually.ts'
 import { isHealthy, listMissingFollowers } from '../../../../simulator/checkers/healthy-nodes.ts'
 import type { NodeView, Property } from '../../../../simulator/checkers/property.ts'
+import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
 import type { NodeId } from '../../../../simulator/node/context.ts'
 import { createDeliveryProperty, formatZxid, isEstablished } from './delivery-observer.ts'
 import { isSameZxid, logLength, type Transaction, type Zxid, zxidAt } from './history.ts'
@@ -200,7 +201,7 @@ export const committedLogDurability = createDeliveryProperty(
 )
 
 /** The safety properties of Zab, all of which hold at all times. */
-export const zabSafety: readonly Property[] = [
+export const zabSafety: readonly Property[] = shippedList('zabSafety', [
   leadership,
   prefixConsistency,
   integrity,
@@ -213,7 +214,7 @@ export const zabSafety: readonly Property[] = [
   committedLogDurability,
   processConsistency,
   monotonicRead,
-]
+])
 
 /**
  * Liveness: once the ensemble has healed, a leader is established and every server catches up with

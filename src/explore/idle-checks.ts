@@ -1,0 +1,122 @@
+// The diagnostics for the properties and faults that had no effect in any run of a campaign.
+
+import { createNotExercised, type Diagnostic } from '../simulator/kernel/diagnostics.ts'
+import { pluralize } from '../simulator/kernel/number-format.ts'
+import {
+  describeIdleProperties,
+  type Extent,
+  type IdleCause,
+} from '../simulator/simulation/properties/idle-properties.ts'
+import {
+  describeIdleCallback,
+  formatCallbackKey,
+} from '../simulator/simulation/recording/callback-uses.ts'
+import { narrowsSwarm } from '../simulator/simulation/scenario/parameters.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import type { Batch } from './batch.ts'
+import { evaluateBatch, hasInjectedFault, listIdleCallbacks } from './batch-verdict.ts'
+import { hasEffectiveFault } from './systematic/call-coverage.ts'
+
+/**
+ * Fewer seeds than this are too few to expect each property to be exercised, unless the scenario
+ * declares its number. So many exercise a property that one seed in five does, with 99% certainty.
+ */
+const sufficientSeeds = 20
+
+/** What the runs of a campaign were meant to cover. */
+export interface CoverageScope {
+  /** @defaultValue `whole`, which becomes `part` for few seeds or a fixed parameter of a swarm */
+  readonly extent?: Extent | undefined
+  /** Whether the test checks its runs by other means too, such as an `assert` function. */
+  readonly hasOtherCheck?: boolean
+  /** Whether the runs are a test even if no fault occurs. */
+  readonly mayLackFaults?: boolean
+}
+
+export function hasFewSeeds(scenario: Scenario, seedCount: number): boolean {
+  return seedCount < (scenario.seeds ?? sufficientSeeds)
+}
+
+/** Keeps the diagnostics that say that a whole campaign has left something untested. */
+export function selectGaps(diagnostics: readonly Diagnostic[]): Diagnostic[] {
+  const cases: readonly Diagnostic['case'][] = ['idle-property', 'no-fault', 'misspelt-handler']
+  return diagnostics.filter((diagnostic) => cases.includes(diagnostic.case))
+}
+
+function findExtent(scenario: Scenario, { seeds }: Batch, { extent }: CoverageScope): Extent {
+  if (extent !== undefined && extent !== 'whole') return extent
+  return hasFewSeeds(scenario, seeds) || narrowsSwarm(scenario) ? 'part' : 'whole'
+}
+
+export function describeIdleChecks(
+  scenario: Scenario,
+  batch: Batch,
+  scope: CoverageScope,
+): Diagnostic[] {
+  const { notExercised } = evaluateBatch(scenario, batch)
+  const idle = new Map<string, IdleCause>()
+  for (const { name, type } of scenario.holds)
+    if (batch.callbackUses?.[formatCallbackKey('view', name)] === 0) idle.set(name, 'empty-view')
+    else if (notExercised.includes(name)) {
+      const lacksOperations = type === 'history' && batch.seedsWithoutOperations === batch.seeds
+      idle.set(name, lacksOperations ? 'no-operation' : 'unexercised')
+    }
+  const unevaluated = scenario.violates
+    .map(({ name }) => name)
+    .filter((name) => notExercised.includes(name))
+  const diagnostics = describeIdleProperties(scenario.holds, {
+    idle,
+    extent: findExtent(scenario, batch, scope),
+    hasOtherCheck: scope.hasOtherCheck === true || batch.shown.length > 0,
+    where: pluralize(batch.seeds, 'seed'),
+  })
+  return [...diagnostics, ...describeNotExercised(batch, unevaluated)]
+}
+
+/** An idle kind of fault or condition is only a warning if another fault was injected. */
+export function describeIdleFaults(
+  scenario: Scenario,
+  batch: Batch,
+  scope: CoverageScope,
+): Diagnostic[] {
+  const names = evaluateBatch(scenario, batch).notExercised.filter(
+    (name) => !Object.hasOwn(batch.properties, name),
+  )
+  const callbacks = listIdleCallbacks(batch, ['trigger', 'condition'])
+  const warnings = [
+    ...describeNotExercised(batch, [...new Set([...names, ...callbacks])]),
+    ...describeIdleGenerators(scenario, batch),
+  ]
+  const needsFault =
+    findExtent(scenario, batch, scope) === 'whole' &&
+    !scope.mayLackFaults &&
+    // An expected violation shows that the runs suffice.
+    batch.shown.length === 0
+  if (!needsFault || hasInjectedFault(batch) || hasEffectiveFault(batch.callCoverage))
+    return warnings
+  return warnings.map((warning) => ({
+    ...warning,
+    case: 'no-fault',
+    message: `${warning.message}. None of ${pluralize(batch.seeds, 'seed')} injected any fault: a condition may never be true, or the runs may end before a fault is due.`,
+  }))
+}
+
+/** @param names Properties, callbacks and kinds of fault, as `evaluateBatch` names them. */
+export function describeNotExercised(
+  { properties, callbackUses = {} }: Batch,
+  names: readonly string[],
+): Diagnostic[] {
+  return names.map((name) => {
+    if (Object.hasOwn(callbackUses, name)) return describeIdleCallback(name)
+    if (name === 'serviceFaults()')
+      return createNotExercised(name, 'serviceFaults() or races(), which found no call to fail')
+    return createNotExercised(name, Object.hasOwn(properties, name) ? `'${name}'` : name)
+  })
+}
+
+/** A generator that declares no kinds of fault has no counter that could stay at zero. */
+function describeIdleGenerators({ faults }: Scenario, batch: Batch): Diagnostic[] {
+  return faults.some((source) => 'generate' in source) && Object.keys(batch.faults).length === 0
+    ? [createNotExercised('faults', 'faults (no seed injected any)')]
+    : []
+}

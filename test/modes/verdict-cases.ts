@@ -1,0 +1,91 @@
+/**
+ * Returns a correct scenario with one change, which `name` selects. It is also written to a file,
+ * so it uses only its arguments.
+ */
+export function createCase(library, name, diagnostics?) {
+  const { always, alwaysStep, crash, defineNode, eventually, ms, scenario, sometimes } = library
+  const counter = defineNode('counter', {
+    initial: () => ({ total: 0, pongs: 0 }),
+    persistent: ['total'],
+    boot: (_state, ctx) => ctx.after([ms(1), ms(5)], 'add'),
+    on: {
+      [name === 'a misspelt handler' ? 'pongs' : 'pong'](state) {
+        state.pongs++
+      },
+    },
+    timeout: {
+      add(state, ctx) {
+        if (state.total === 2) return
+        if (name === 'a handler that throws') throw new Error('planted')
+        state.total++
+        ctx.measure('total', state.total)
+        if (name === 'a primitive memory') ctx.output({ type: 'added' })
+        ctx.send('echo', { type: 'ping' })
+        if (name === 'an ignored broadcast') ctx.send('echo', { type: 'pong' })
+        const operation = ctx.invoke({ f: 'read' })
+        if (name !== 'no completed operation') ctx.complete(operation, null)
+        ctx.after([ms(1), ms(5)], 'add')
+      },
+    },
+  })
+  const echo = defineNode('echo', {
+    initial: () => ({}),
+    on: { ping: (_state, _message, ctx) => ctx.reply({ type: 'pong' }) },
+  })
+  const atMost = (limit) => always(`at most ${limit}`, counter, ([{ total }]) => total <= limit)
+  const idle = library.alwaysWithMemory(
+    'idle',
+    counter,
+    () => ({}),
+    () => null,
+  )
+  const never = { when: () => false, fault: crash('counter', { lasts: ms(1) }) }
+  const changes = {
+    'no property': { holds: [] },
+    'a violation': { holds: [atMost(1)] },
+    'an expected violation': { violates: [atMost(1)] },
+    'an expected violation that never occurs': { violates: [atMost(5)] },
+    'a goal that is never reached': { reaches: [sometimes('overflow')] },
+    'a statistic outside its bound': { holds: [library.mean('small', 'total', { below: 1 })] },
+    'runs that reach the event limit': { events: 2 },
+    'an idle property': { holds: [atMost(2), idle] },
+    'only an idle property': { holds: [idle] },
+    'no completed operation': { holds: [atMost(2), library.linearizable(library.registerModel())] },
+    'a goal that holds only at first': {
+      holds: [
+        atMost(2),
+        eventually('balanced', counter, ([{ total, pongs }]) => (total + pongs) % 3 === 0),
+      ],
+    },
+    'an empty view': {
+      holds: [
+        atMost(2),
+        alwaysStep(
+          'rises',
+          counter,
+          ({ typo }) => typo,
+          (a, b) => !(b < a),
+        ),
+      ],
+    },
+    'a primitive memory': {
+      holds: [
+        atMost(2),
+        library.traceProperty('counts', { memory: () => 0, onOutput: () => true }),
+      ],
+    },
+    'no injected fault': { faults: [never] },
+    'an idle fault beside another': {
+      faults: [never, library.at(ms(20), crash('echo', { lasts: ms(1) }))],
+    },
+  }
+  return scenario({ size: 1 }, () => ({
+    title: 'Counter',
+    nodes: { counter: counter(), echo: echo() },
+    until: ms(100),
+    holds: [atMost(2)],
+    verify: {},
+    diagnostics,
+    ...changes[name],
+  }))
+}
