@@ -1,7 +1,7 @@
 // Records the test files that have opted out of the hermetic mode. Loading it has no effect on the
 // process, unlike the rest of the inline mode, so the project's own setup file can use it everywhere.
 
-import { findCallerFile } from '../../testing/caller-file.ts'
+import { findCallerFile, listCallerFiles } from '../../testing/caller-file.ts'
 import { jestFile } from '../jest/jest-state.ts'
 import { findVitestFile } from '../vitest/vitest-file.ts'
 
@@ -23,5 +23,6 @@ export function optOutCurrentFile(): void {
 export function hasCurrentFileOptedOut(mayShareProcess: boolean): boolean {
   const file = findTestFile()
   if (file !== undefined) return files.has(file)
-  return mayShareProcess ? paths.has(findCallerFile()) : paths.size > 0
+  // A test may call `simulated` through a helper in another file.
+  return mayShareProcess ? listCallerFiles().some((path) => paths.has(path)) : paths.size > 0
 }

@@ -164,6 +164,19 @@ describe('test files', { tags: 'slow' }, () => {
     expect({ code, received: received.sort() }, output).toEqual({ code: 0, received: ['/a', '/c'] })
   })
 
+  it.for([
+    ['has opted out', 'allowRealServers()', { code: 0, received: ['/a'] }],
+    ['has not', "import './other.mjs'", { code: 1, received: [] }],
+  ] as const)('that simulate through a helper follow a file that %s', async ([, top, result]) => {
+    const start = `import { runHelper } from './helper.mjs'\n${top}`
+    const { runNode } = await createProject({
+      'helper.mjs': `${imports}\nexport const runHelper = run`,
+      'other.mjs': `${imports}\nallowRealServers()`,
+      'a.test.mjs': toTest("await runHelper(); await send('a')", start, 'node:test'),
+    })
+    expect(await runNode(['a.test.mjs'])).toMatchObject(result)
+  })
+
   it("that share a process stay hermetic, and one's opt-out does not cover the next", async () => {
     const config = toConfig('isolate: false')
     const { runNode } = await createProject({ ...createFiles(), 'vitest.config.mjs': config })
