@@ -11,6 +11,7 @@ import { Socket } from 'node:net'
 import { libraryRequire } from '../../compiler/files.ts'
 import { parseSocketArgs, type SocketOptions } from '../../programs/sockets/socket-options.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import { isCalledByLoader } from '../globals/module-loaders.ts'
 import { wrap } from '../globals/wrappers.ts'
 import type { Incarnation } from '../run/incarnation.ts'
 import { getActiveOwner, getCurrentOwner, isTrackingOwners } from '../run/ownership.ts'
@@ -136,8 +137,8 @@ function mayComeFromRun(connection: RealConnection): boolean {
 }
 
 /**
- * Refuses the test if a run is using a real socket, and returns whether it did. Throws nothing,
- * since clients do not expect that of a write.
+ * Refuses the test if a run is using a real socket, and returns whether to drop the call. Throws
+ * nothing, since clients do not expect that of a write.
  */
 function refuseUseInRun(socket: NodeSocket): boolean {
   const node = (getCurrentOwner() ?? getActiveOwner()) as Incarnation | null
@@ -145,6 +146,8 @@ function refuseUseInRun(socket: NodeSocket): boolean {
   const connection = findConnection(socket)
   if (connection !== undefined) usedConnections.add(connection)
   else if (!socket._handle) return false
+  // The command `tsx` reports each loaded module to its parent process, and needs no reply.
+  else if (isCalledByLoader()) return true
   node.refuse('used a socket from outside the run', realClientAdvice)
   return true
 }

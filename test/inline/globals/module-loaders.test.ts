@@ -1,8 +1,10 @@
 // test/installed/test-runners.test.ts has the loaders that keep a cache.
 
+import { spawn } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { expect, it } from 'vitest'
 import { writeProject } from '../../programs/inline-programs.ts'
 import { runOnce } from '../run-once.ts'
@@ -10,9 +12,9 @@ import { runOnce } from '../run-once.ts'
 /** Returns a function that loads `main`. Every `DATA` in the files is the path of a folder with data. */
 function createProject(main: string, files: Record<string, string>) {
   const data = writeProject({ 'users.json': 'ann' })
-  const sources = Object.entries(files).map(([path, text]) => [
+  const sources = Object.entries(files).map(([path, source]) => [
     path,
-    text.replaceAll('DATA', JSON.stringify(data)),
+    source.replaceAll('DATA', JSON.stringify(data)),
   ])
   const require = createRequire(join(writeProject(Object.fromEntries(sources)), 'test.js'))
   return { data, require, load: () => require(main) }
@@ -85,4 +87,24 @@ it("a loader's hook writes its cache, also for a module that another one loads",
   onTestFinished(() => Reflect.deleteProperty(require.extensions, '.compiled'))
   await runOnce(() => expect(load()).toBe(1))
   await expect.poll(() => readdirSync(data).sort()).toEqual(['code', 'map', 'users.json'])
+})
+
+it("a hook's message to another process is dropped, and fails no test", { tags: 'slow' }, async ({
+  onTestFinished,
+}) => {
+  const { require, load } = createProject('./a.reported', {
+    'a.reported': '',
+    'node_modules/reporter/index.js': `
+      module.exports = (socket) => require.extensions['.reported'] = (module, path) => {
+        socket.write(path)
+        module._compile('module.exports = 1', path)
+      }`,
+  })
+  const child = spawn(process.execPath, ['-e', 'process.stdin.pipe(process.stdout)'])
+  onTestFinished(() => child.kill())
+  require('./node_modules/reporter')(child.stdin)
+  onTestFinished(() => Reflect.deleteProperty(require.extensions, '.reported'))
+  await runOnce(() => expect(load()).toBe(1))
+  child.stdin.end('end')
+  expect(await text(child.stdout)).toBe('end')
 })
