@@ -5,7 +5,7 @@
 // wherever the fault is copied.
 
 import type { RuntimeEffect } from '../node/runtime-fault-kinds.ts'
-import type { Fault, TimedFault } from './fault.ts'
+import type { Fault, TimedFault } from './fault-types.ts'
 
 export type RuntimeFault = Extract<Fault, { type: 'runtime' }>
 

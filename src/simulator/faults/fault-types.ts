@@ -219,3 +219,9 @@ export interface CallFault<Id extends string = string> {
   readonly tears?: TearPoint
   readonly action: CallAction<Id>
 }
+
+/** A fault and its injection time, in µs of simulation time. */
+export interface TimedFault<Id extends string = string> {
+  readonly at: Micros
+  readonly fault: Fault<Id>
+}

@@ -5,7 +5,7 @@ import * as is from '../options/checks.ts'
 import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import type { DiskFaultKind } from '../storage/disk.ts'
 import { markEarlyTimers } from './early-timers.ts'
-import type { Endpoints, Fault, Outage, Place } from './fault-types.ts'
+import type { Endpoints, Fault, Outage, Place, TimedFault } from './fault-types.ts'
 import { hasCallbackOrFault } from './traits.ts'
 
 export type * from './fault-types.ts'
@@ -288,12 +288,6 @@ export const forgeMessage = <const Id extends string>(
   ...is.options<Endpoints<Id>>(endpointsShape, ['from', 'to'])(endpoints, 'forgeMessage()'),
   message,
 })
-
-/** A fault and its injection time, in µs of simulation time. */
-export interface TimedFault<Id extends string = string> {
-  readonly at: Micros
-  readonly fault: Fault<Id>
-}
 
 /**
  * Schedules a fault at a time in µs.
