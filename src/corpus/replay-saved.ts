@@ -20,7 +20,7 @@ import { noteRun } from '../explore/replay/run-credentials.ts'
 import { equal } from '../simulator/data/equal.ts'
 import { escapeForTerminal } from '../simulator/data/format.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
-import { type Plan, planOf } from '../simulator/simulation/scenario/plan.ts'
+import { type Plan, restoreDrawnPlan } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { isExpectedIn, selectVariant } from '../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../simulator/simulation/simulate.ts'
@@ -185,7 +185,7 @@ function replayProperty(
   const result = replay(scenario, record, { ...options, messages: 'checked' })
   const { plan } = record
   if (result.outcome !== 'passes' || others.length === 0) return result
-  const drawn = planOf(scenario, plan.seed)
+  const drawn = restoreDrawnPlan(scenario, plan)
   // A guided run chooses its own faults, but not its operations.
   const isUnshrunk = isUnshrunkGuided(record)
     ? equal(plan.operations, drawn.operations)

@@ -1,5 +1,7 @@
 import {
+  always,
   at,
+  defineNode,
   type Fault,
   type FaultGenerator,
   faultTrigger,
@@ -15,6 +17,7 @@ import {
 import { runtimeFault } from 'lightcone/host'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { describe, expect, test } from 'vitest'
+import { replaySaved } from '../../../src/corpus/replay-saved.ts'
 import type { FailureRecord } from '../../../src/explore/replay/failure-record.ts'
 import { expandToken } from '../../../src/explore/replay/token-original.ts'
 import { describeFault } from '../../../src/simulator/faults/describe.ts'
@@ -195,3 +198,21 @@ test.for([
     expect(expand(current)).toEqual(planOf(timers, seed))
   },
 )
+
+test('an unshrunk failure with a stored form does not pass if it violates another property', () => {
+  const idle = defineNode('idle', { initial: () => ({}), on: {} })
+  const holds = [always('fixed', idle, () => true), always('other', idle, () => false)]
+  const timers = scenario({
+    title: 'Timers',
+    nodes: { app: inlineProgram(''), idle: idle() },
+    faults: [at(0, current)],
+    until: ms(1),
+    holds,
+  })
+  const plan = { ...planOf(timers, 1), faults: [at(0, literal)] }
+  const failure = { property: 'fixed', plan, hash: '' } as FailureRecord
+  expect(replaySaved(timers, { path: 'saved.json', failure })).toMatchObject({
+    outcome: 'undecided',
+    message: expect.stringContaining('another violation, other'),
+  })
+})

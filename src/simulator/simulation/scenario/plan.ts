@@ -1,5 +1,5 @@
 import { getOrCreate } from '../../data/collections.ts'
-import { markFaultEntry } from '../../faults/early-timers.ts'
+import { markFaultEntry, restoreDrawnFaults } from '../../faults/early-timers.ts'
 import type { Fault, TimedFault } from '../../faults/fault.ts'
 import { type FaultGenerator, type GeneratorContext, sortByTime } from '../../faults/generator.ts'
 import { validateFault } from '../../faults/validate.ts'
@@ -16,7 +16,7 @@ import {
   type PinnedNetwork,
 } from '../transport/pinned-network.ts'
 import { drawLongest, isDenseSeed, longListSamples } from './dense-runs.ts'
-import { listJitterFaults } from './jitter.ts'
+import { isJitterSeed, listJitterFaults } from './jitter.ts'
 import type { FaultSource, Parameters, Scenario } from './scenario.ts'
 import { listShortWriteFaults } from './short-write-runs.ts'
 import { drawParameters, guidedSeed, selectVariant } from './swarm.ts'
@@ -121,6 +121,13 @@ export function redrawPlan(scenario: Scenario, saved: Pick<Plan, 'seed' | 'param
   const { fixParameters: fix } = scenario
   const fixed = fix && { ...scenario, fixParameters: (seed: string) => fix(seed, saved.parameters) }
   return planOf(fixed ?? scenario, saved.seed)
+}
+
+/** Like `redrawPlan`, but early timers have the form in which the saved plan holds them. */
+export function restoreDrawnPlan(scenario: Scenario, saved: Plan): Plan {
+  const plan = redrawPlan(scenario, saved)
+  const faults = restoreDrawnFaults(plan.faults, saved.faults, isJitterSeed(saved.seed))
+  return { ...plan, faults }
 }
 
 function isRandomSource(seed: Seed | RandomSource): seed is RandomSource {
