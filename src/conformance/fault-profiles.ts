@@ -134,7 +134,7 @@ export function listProfiles(tolerates: Tolerance, survivesMinority: boolean): F
     .flatMap((profile) => new Array<FaultProfile>(shares[profile]).fill(profile))
 }
 
-/** Lists the further profiles that only guided runs draw, so that seeds keep their runs. */
+/** Lists the further profiles that only guided runs draw. */
 export function listGuidedProfiles(
   tolerates: Tolerance,
   survivesMinority: boolean,

@@ -40,18 +40,6 @@ it.each([1, 2, 3])('two-phase commit passes with %i participants', (size) => {
   expect(listVerdicts(suite, 5)).toEqual(['passed'])
 })
 
-it('each label keeps its run', () => {
-  const suite = atomicCommitSuite({ coordinator, participant })
-  const seeds = [1, 2, 'rough run 1', 'contested run 1', 'contested run 2']
-  expect(seeds.map((seed) => simulate(suite, { seed }).hash)).toEqual([
-    '98d4877719c5af77',
-    '317d3a1e30e6784f',
-    'e4eb40db5a440df0',
-    '9fb975b9960fc812',
-    '35168ab5553546b9',
-  ])
-})
-
 it('a run is as long as a lossy one, and checks only safety', () => {
   const [contested, lossy] = ['contested', 'lossy'].map((faults) =>
     withParameters(naive, { faults }),

@@ -10,7 +10,6 @@ import {
   withParameters,
 } from '../../src/engine.ts'
 import { consensusSuite, replicatedLogSuite } from '../../src/entries/conformance.ts'
-import { paxos } from '../../src/entries/paxos.ts'
 import { raft } from '../../src/entries/raft.ts'
 import {
   formatSeed,
@@ -37,19 +36,6 @@ it.each(safetyMistakes)(
 
 it.each([1, 2, 3, 4, 5])('a correct Paxos passes with %i servers', (size) => {
   expect(listVerdicts(consensusSuite(createPaxos(), { servers: [size] }), 20)).toEqual(['passed'])
-})
-
-it('each label keeps its run', () => {
-  const suite = consensusSuite(() => paxos({ values: [] }))
-  const seeds = [1, 2, 'rough run 1', 'rough run 2', 'contested run 1', 'contested run 2']
-  expect(seeds.map((seed) => simulate(suite, { seed }).hash)).toEqual([
-    '6289108080565c70',
-    'cc50f99577a386ae',
-    '2eac6aefc268021d',
-    '1d95e35e4517a454',
-    '7c3412c21d76ac4f',
-    '1029bd5b4c0474ea',
-  ])
 })
 
 describe('the faults', () => {

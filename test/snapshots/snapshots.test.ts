@@ -1,5 +1,7 @@
 import { cpSync, readdirSync, readFileSync } from 'node:fs'
 import { simulate } from 'lightcone'
+import { consensusSuite } from 'lightcone/conformance'
+import { paxos } from 'lightcone/paxos'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { groupBy } from '../../src/simulator/data/collections.ts'
 import { BuiltCommand } from '../cli/built-command.ts'
@@ -70,6 +72,12 @@ describe('the hashes of', () => {
     test.for(others)('%s, seed 2', { tags: 'slow' }, checkSeeds([2]))
   }
   test.for(names)('%s, seeds 1, 3 and 4', { tags: 'slow' }, checkSeeds([1, 3, 4]))
+
+  test('the suite for consensus, with each kind of label', { tags: 'slow' }, () => {
+    const suite = consensusSuite(() => paxos({ values: [] }))
+    const seeds = [1, 2, 'rough run 1', 'rough run 2', 'contested run 1', 'contested run 2']
+    expect(seeds.map((seed) => simulate(suite, { seed }).hash).join(' ')).toMatchSnapshot()
+  })
 })
 
 test('the hashes of the suites and of real code are as in the snapshot', {

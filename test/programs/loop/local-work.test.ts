@@ -159,21 +159,6 @@ it('a pass says so if races() has only moved timers', async () => {
   await expect(simulated(strict, asBody('setTimeout(() => {}, 5)'))).rejects.toThrow('sim.fake')
 })
 
-it.each([
-  [1, 'e8e8ed24049523dd'],
-  [2, '59a97ec381e83e4d'],
-  ['jitter 1', '9f84d78746ea39dc'],
-])('seed %s keeps its run of 0.6.0', async (seed, hash) => {
-  const [run] = await simulated({ faults: [races()], corpus: false, seed }, async (sim) => {
-    sim.node('db', (node) => node.onMessage(() => lookup('localhost').then(() => 1)))
-    for (const type of 'abcdefgh') {
-      await new Promise((resolve) => setTimeout(resolve, 5))
-      await sim.call('db', { type })
-    }
-  })
-  expect(run!.hash).toBe(hash)
-})
-
 it('the timers of a fake stay exact', async () => {
   const calls = await listCalls(async (sim) => {
     await sim.fake('store', { get: async () => new Promise((done) => setTimeout(done, 5)) }).get()

@@ -45,12 +45,6 @@ test('regression seeds: a server stops redirecting clients to a leader that it n
     expect(simulate(everythingAtOnce, { seed }).violations).toEqual([])
 })
 
-test("the hash of a seed's run is stable, including states and messages", { tags: 'slow' }, () => {
-  expect(
-    [1, 2, 3].map((seed) => simulate(everythingAtOnce, { seed, deepHash: true }).hash),
-  ).toEqual(['f71da08b6566b541', '7b670880a1001a3c', '81604ae707fa4381'])
-})
-
 test('plain, immutable and recorded runs have the same hash', { tags: 'slow' }, () => {
   for (const seed of [1, 2, 3]) {
     const plain = simulate(everythingAtOnce, { seed, deepHash: true })

@@ -1,6 +1,6 @@
 // The calls that a process makes to its own machine: files, loopback, DNS, the thread pool and
 // wake-ups for timers. No message carries them, so the runtime reports each one, and itself waits for
-// as long as a fault holds it. Seeds choose no faults for them, and so keep their runs.
+// as long as a fault holds it. Seeds choose no faults for them.
 
 import { getOrCreate } from '../../data/collections.ts'
 import type { Micros } from '../../kernel/time.ts'
