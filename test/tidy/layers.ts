@@ -128,6 +128,7 @@ const outerPackages: Readonly<Record<string, readonly string[]>> = {
     'preact',
     '@preact/signals',
     '@codemirror',
+    '@exodus/bytes',
     '@lezer/highlight',
     '@typescript/vfs',
     'codemirror',

@@ -1,5 +1,6 @@
 /** A student's answers as the files that `lightcone learn` creates and `lightcone grade` reads. */
 
+import { legacyHookDecode } from '@exodus/bytes/encoding-browser.js'
 import { strToU8, unzipSync, zipSync } from 'fflate'
 import { sortBy } from '../../simulator/data/collections.ts'
 import { type Progress, progressFormat } from '../exercises/progress.ts'
@@ -77,7 +78,7 @@ export async function readAnswerFiles(
   const progress = []
   // A copy in a folder such as `backup` has the longer path.
   for (const [path, bytes] of sortBy(files, ([each]) => each.length)) {
-    const text = normalizeText(decodeText(bytes))
+    const text = normalizeText(legacyHookDecode(bytes))
     try {
       if (isProgress(path)) progress.push(requireCourse(parseProgress(text), names))
       else answers.push({ name: findOwners(path, names)[0]!, text })
@@ -103,12 +104,6 @@ export function parseProgress(text: string): Pick<Progress, 'done' | 'hints'> {
   if (typeof hints !== 'object' || hints === null || !Object.values(hints).every(Number.isInteger))
     throw new Error("expected 'hints' to have a number for each exercise")
   return { done, hints }
-}
-
-/** Windows PowerShell's `>` writes UTF-16 with a byte order mark. */
-function decodeText(bytes: Uint8Array): string {
-  const encoding = { '255,254': 'utf-16le', '254,255': 'utf-16be' }[bytes.subarray(0, 2).join()]
-  return new TextDecoder(encoding).decode(bytes)
 }
 
 function requireCourse(progress: Work['progress'][number], names: readonly string[]) {
