@@ -94,6 +94,8 @@ interface InlineTest
   readonly getParts: (parameters: Parameters) => InlineParts
   readonly discoveries: FakeDiscoveries
   readonly hooks?: SuiteHooks | undefined
+  /** See `RunState`. */
+  readonly testFiles?: readonly string[] | null
 }
 
 /** The test with one value for each parameter. The last two fields are `null` during discovery. */
@@ -349,6 +351,7 @@ export class InlineScenario {
     const state = new RunState(environment, stackTraces, this.keepsOutput)
     state.longerWait = this.longerWait
     state.plainFetch = this.plainFetch
+    state.testFiles = this.test.testFiles ?? null
     emptyRandomPools()
     // Code outside the test must not get the rest of a pool, whose bytes follow from the seed.
     state.cleanups.push(emptyRandomPools)

@@ -108,7 +108,8 @@ export interface Sim<Operation = unknown, Drawn = Parameters> extends SimNode {
   ) => Promise<Exclude<Value, false | 0 | '' | null | undefined>>
   /**
    * Checks an invariant now and after every later event. The test fails if the synchronous function
-   * `check` throws, as `expect` does, or returns `false`, a message or an error. `null` and `0` pass.
+   * `check` throws, as `expect` does, or returns `false`, a message, an error or a list of
+   * problems. `null`, `0`, an empty list and a list of `true` pass.
    */
   readonly always: (check: () => unknown) => void
   /**

@@ -26,6 +26,7 @@ import { listRunningTests } from './scheduling/test-runners.ts'
 import { type PausingSequence, runInSlices } from './scheduling/time-slices.ts'
 import type { Sim } from './sim-interface.ts'
 import { checkSimulatedOptions, type SimulatedOptions } from './simulated-options.ts'
+import { listUserFiles } from './stack-frames.ts'
 import { nameCurrentCall } from './vitest/vitest-state.ts'
 
 /**
@@ -86,6 +87,8 @@ export function simulateVariants(
     files.hasTitle || (save !== true && typeof corpus !== 'string'),
     "simulated() cannot tell which test called it, and so cannot save failures. Add the option title: '…'.",
   )
+  // A suite catches the errors of an adapter on purpose, and judges them by its model.
+  const testFiles = vary ? null : listUserFiles(call?.file)
   const outerProperty = enterOuterProperty(call?.name, files.name)
   const jobSettings = readJobSettings(jobs, outerProperty !== undefined)
   const jobChannel = findJobChannel()
@@ -106,7 +109,7 @@ export function simulateVariants(
       Boolean(options.holds?.length),
     )
     try {
-      const inline = new InlineScenario({ ...options, body, getParts, discoveries, hooks })
+      const inline = new InlineScenario({ ...options, body, getParts, discoveries, hooks, testFiles })
       const campaign = new InlineCampaign(inline, files, options, coverage, outerProperty)
       return yield* jobChannel
         ? serveRuns(jobChannel, campaign.earlyRuns)

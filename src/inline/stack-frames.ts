@@ -1,7 +1,7 @@
 // Finds the user's own frames in stack traces.
 
 import { reportedFiles } from '../programs/describe/call-sites.ts'
-import { deepStackLimit, findUserFrames, parseFrames } from '../simulator/kernel/stack-frames.ts'
+import { deepStackLimit, findUserFrames, parseFrames, toFramePath } from '../simulator/kernel/stack-frames.ts'
 
 /** For polling loops, in which a deep stack trace costs far more than an iteration. */
 const shallowStackLimit = 14
@@ -56,6 +56,13 @@ export function listUserAndPackageFrames({ stack = '' }: CapturedStack): string[
 export function findUserFrame(captured: CapturedStack): string | undefined {
   const frames = listUserAndPackageFrames(captured)
   return frames.find((frame) => !frame.includes('node_modules')) ?? frames[0]
+}
+
+/** Lists the paths, as frames have them, of `file` and of the user's own files on the stack. */
+export function listUserFiles(file: string | undefined): string[] {
+  const paths = findUserFrames(captureStack().stack).map(({ path }) => path)
+  const own = paths.filter((path) => !path.includes('/node_modules/'))
+  return file === undefined ? own : [toFramePath(file), ...own]
 }
 
 /** Formats a frame as `client.ts:12`, or as `p-retry/index.js:40` if it is in a package. */

@@ -29,7 +29,7 @@ import { programHooks } from './program-hooks.ts'
 import { ProgramFunction } from './realm/function-constructor.ts'
 import { SharedObjectPatches } from './realm/patches.ts'
 import { formatProgramStack, restoreRealPaths } from './realm/stacks.ts'
-import { describeThrown, notePossibleExit, noteSwallowedError } from './swallowed-errors.ts'
+import { describeThrown, isAssertionError, notePossibleExit, noteSwallowedError } from './swallowed-errors.ts'
 import { createCodedError } from './system-error.ts'
 
 /** How a process ended. Neither listeners nor a supervisor may handle a `refusal` or a `loop`. */
@@ -426,7 +426,7 @@ export class EmulatedProcess implements JobOwner {
   /** Returns whether a listener has taken the error. */
   private emitError(event: string, error: unknown, detail: unknown): boolean {
     const work = { setCount: this.tasks.setCount, refCount: this.refCount }
-    if (!this.emitter?.emit(event, error, detail)) return false
+    if (isAssertionError(error) || !this.emitter?.emit(event, error, detail)) return false
     noteSwallowedError(this.host.id, error)
     if (this.describer) {
       const { notes } = this.describer

@@ -28,6 +28,7 @@ import { taskKinds } from './loop/task-queue.ts'
 import { copyInitialState } from './plain-data.ts'
 import { getProbeReports } from './probe-reports.ts'
 import { getPorts } from './sockets/process-ports.ts'
+import { isAssertionError } from './swallowed-errors.ts'
 import { getVariables } from './variables.ts'
 
 /**
@@ -249,7 +250,8 @@ function exitIfIdle(proc: EmulatedProcess): void {
 
 /**
  * Closes an exited process's output and ports, as the operating system would.
- * @throws the cause of a failure, unless the program is supervised (`restartAfter`).
+ * @throws the cause of a failure, unless the program is supervised (`restartAfter`). A restart
+ *   does not make up for a failed assertion.
  */
 function cleanUpAfterExit(proc: EmulatedProcess): void {
   const { host, launch } = proc
@@ -261,7 +263,8 @@ function cleanUpAfterExit(proc: EmulatedProcess): void {
   output.close()
   getPorts(proc).close()
   const isSupervised = launch.restartAfter !== undefined
-  if ('error' in exitReason && (exitReason.by !== 'error' || !isSupervised)) throw exitReason.error
+  const mayRestart = isSupervised && exitReason.by === 'error' && !isAssertionError(exitReason.error)
+  if ('error' in exitReason && !mayRestart) throw exitReason.error
   if (exitReason.by === 'error') output.write(2, `${String(exitReason.error)}\n`)
   const code = exitReason.by === 'exit' ? exitReason.code : 1
   host.ctx.note(

@@ -27,6 +27,12 @@ export function describeThrown(error: unknown): string {
   return typeof text === 'string' ? text : 'an object without a message'
 }
 
+/** Neither a listener nor a supervisor hides these errors. Jest's have no name of their own. */
+export function isAssertionError(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return false
+  return (value as Error).name === 'AssertionError' || 'matcherResult' in value
+}
+
 export function noteSwallowedError(node: string, error: unknown): void {
   emitDiagnostic({
     code: 'swallowed-error',

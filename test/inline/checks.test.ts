@@ -26,7 +26,7 @@ it.for<[string, string, string]>([
     "sim.node('a', () => none.forEach(async (n) => { expect(await n).toBe(1) }))",
     unreached,
   ],
-  ['a swallowed assertion', 'try { expect(none).toBe(1) } catch {}', 'hidden-failure:assertion'],
+  ['a swallowed assertion', 'try { expect(none).toBe(1) } catch {}', 'AssertionError'],
   ['a timer without a check', 'setTimeout(() => none.pop(), 5)', ''],
   ['an unawaited check', 'sim.sleep(5).then(() => expect(none).toBe(1))', 'AssertionError'],
 ])(

@@ -52,6 +52,10 @@ describe.each([
     expect(runNode(0, jest, '--preset=lightcone', 'random-ids')).toContain('3 passed')
   })
 
+  it('finds the checks that a catch hides, and those without a matcher', () => {
+    expect(runNode(0, jest, '--preset=lightcone', 'hidden')).toMatch(/Tests: .*\d+ passed/)
+  })
+
   it('runs ES modules, with databases', () => {
     expect(runNode(0, ...modules, '--preset=lightcone')).toContain('1 passed')
   })

@@ -101,11 +101,11 @@ const programs = [
   ],
   [
     'a swallowed assertion',
-    'hidden-failure',
+    'AssertionError',
     `return inline(async (sim) => {
       const check = async () => assert.equal(Date.now(), -1)
       await check().catch(() => {})
-    })`,
+    }).catch(({ name }) => name)`,
   ],
 ]
 

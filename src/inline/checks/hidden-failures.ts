@@ -1,15 +1,32 @@
-// Finds the assertions that failed without failing the test, because a `catch`, often a
-// library's, or a pending `finally` kept the error. A failure is noticed when its error is
-// constructed, since nothing reports a caught exception.
+// Finds the assertions that failed without failing the run, because a `catch`, often a library's,
+// or a pending `finally` kept the error. A failure is noticed when its error is constructed, since
+// nothing reports a caught exception. It is forgotten if the test turns out to expect that error.
+//
+// When the run ends, a remaining failure fails it if it is a check of the test, unless the body has
+// retried it. Any other gets a warning: the code under test may validate its input with `assert`.
 
 import { AssertionError } from 'node:assert'
 import { formatRunName } from '../../explore/run-name.ts'
+import { emitFailureHint } from '../../simulator/kernel/diagnostics.ts'
+import { isUserPath, parseFrames } from '../../simulator/kernel/stack-frames.ts'
 import type { SimulatedEnvironment } from '../../simulator/simulation/loop/simulated-environment.ts'
 import type { VirtualFunction } from '../globals/wrappers.ts'
-import { findCurrentNode } from '../run/incarnation.ts'
+import { isInCondition } from '../run/conditions.ts'
+import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
 import type { RunState } from '../run/run-state.ts'
-import { withoutStacks } from '../stack-frames.ts'
+import { type CapturedStack, captureStack, findUserFrame, withoutStacks } from '../stack-frames.ts'
 import { findCustomMatcherError, findVitestExports } from '../vitest/vitest-state.ts'
+
+/** Every run's stack traces have this many frames, so a run and its repetition agree on them. */
+const callersMax = 5
+
+export function noteFailedAssertion(node: Incarnation, error: Error): void {
+  const { run, name, eventCount } = node
+  if (run.isAwaitingExits) return
+  // vitest itself reports the failure of `expect.soft`.
+  const isExcused = !(error instanceof AssertionError) && run.latestExpect?.soft === true
+  run.failedAssertions.set(error, { node: name, eventCount, isExcused })
+}
 
 const observedError = new Proxy(Error, {
   construct(target, args, newTarget) {
@@ -18,12 +35,12 @@ const observedError = new Proxy(Error, {
     const isChai = newTarget === findVitestExports()?.chai?.AssertionError
     const error = isChai ? withoutStacks(construct) : construct()
     const node = findCurrentNode()
-    if (node?.run.isAwaitingExits === false) node.run.failedAssertions.set(error, node.name)
+    if (node !== null) noteFailedAssertion(node, error)
     return error
   },
 })
 
-/** Makes the `super(…)` of the errors of `assert` and `expect` report to the current run. */
+/** Makes the `super(…)` of the errors of `assert` and vitest's `expect` report to the current run. */
 export function observeAssertionErrors(): void {
   for (const errorClass of [
     AssertionError,
@@ -42,11 +59,67 @@ export const expectErrors: VirtualFunction = ({ run: { failedAssertions } }, _, 
   return result
 }
 
+/**
+ * Call it when a matcher begins. If the body has waited since that line failed, this is a retry. On
+ * another node, it is a stub's check of another request, which says nothing about the first.
+ */
+export function excuseRetriedExpect({ run, name, eventCount, instance }: Incarnation): void {
+  if (run.failedAssertions.size === 0 || !instance.spec.definition.isDriver) return
+  let line: string | undefined
+  for (const [error, failure] of run.failedAssertions) {
+    const hasWaited = failure.eventCount < eventCount || isInCondition()
+    if (failure.isExcused || failure.node !== name || !hasWaited) continue
+    line ??= findLine(captureStack(true))
+    failure.isExcused = line !== undefined && line === findLine(error)
+  }
+}
+
+function findLine(captured: CapturedStack): string | undefined {
+  const [frame] = parseFrames(findUserFrame(captured))
+  return frame && `${frame.path}:${frame.line}`
+}
+
+/**
+ * Fails the run with the first check of the test that has failed in it, if there is one.
+ * @param lastEvent The test node's `eventCount` when the body returned.
+ */
+export function failIfHidden({ run, name }: Incarnation, lastEvent: number): void {
+  const { testFiles, failedAssertions } = run
+  if (testFiles === null || run.failure !== null) return
+  for (const [error, failure] of failedAssertions) {
+    if (error instanceof AssertionError && !failure.isExcused) {
+      const isInTest = listCallerPaths(error).map((path) => testFiles.includes(path))
+      // An `assert` that passes cannot be observed. So it counts as retried if the body has caught
+      // it without the help of another file, and has then waited.
+      const mayBeRetried = failure.node === name && failure.eventCount < lastEvent
+      failure.isExcused = !isInTest[0] || (mayBeRetried && !isInTest.includes(false))
+    }
+    if (failure.isExcused) continue
+    emitFailureHint(
+      `This check failed on '${failure.node}', but a catch or a pending finally hid its error. To retry a check, use expect.poll or sim.until. To fail a call on purpose, throw an ordinary Error.`,
+    )
+    run.fail(error)
+    return
+  }
+}
+
+/** Lists the files of an `assert` and its direct callers. Node's `fetch` has assertions too. */
+function listCallerPaths({ stack }: Error): string[] {
+  const frames = parseFrames(stack)
+  const start = frames.findIndex(
+    ({ path }) => isUserPath(path) || path.startsWith('node:internal/deps/'),
+  )
+  if (start < 0) return []
+  const callers = frames.slice(start, start + callersMax)
+  const end = callers.findIndex(({ path, isAsync }, at) => at > 0 && (isAsync || !isUserPath(path)))
+  return (end < 0 ? callers : callers.slice(0, end)).map(({ path }) => path)
+}
+
 /** Returns a warning about the first hidden failure of a run that passed. */
 export function describeHiddenFailure(state: RunState): string | undefined {
   const { seed } = state.environment as SimulatedEnvironment
   const [first] = state.failedAssertions
   if (first === undefined) return undefined
-  const [error, node] = first
+  const [error, { node }] = first
   return `an assertion failed on '${node}' with ${formatRunName(seed)}, but a catch or a pending finally hid the error: ${error.message}\nIgnore this if the test expects that error or retries the check; expect(…).rejects, toThrow, expect.poll and sim.until do so without a warning.`
 }

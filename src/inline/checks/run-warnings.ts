@@ -73,6 +73,24 @@ export function warnOfUnmatchedExpect({ run }: Incarnation): void {
     })
 }
 
+interface MatcherCall {
+  readonly value: unknown
+  readonly matcher: string
+  readonly expected: unknown
+  readonly isNegated: boolean
+}
+
+/** Call it for a matcher without `resolves` or `rejects`. */
+export function warnOfPromise({ value, matcher, expected, isNegated }: MatcherCall): void {
+  const alwaysPasses = isNegated || matcher === 'toBeDefined' || matcher === 'toBeTruthy'
+  if (types.isPromise(value) && alwaysPasses)
+    emitDiagnostic({
+      code: 'suspicious-code',
+      subject: 'expect/promise',
+      message: `${matcher} was given a promise, not its result. Add await.`,
+    })
+}
+
 export function warnOfIgnoredResult(result: unknown): void {
   if (result === false)
     emitDiagnostic({

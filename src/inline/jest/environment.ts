@@ -23,6 +23,7 @@ import { wrapFunctions } from '../globals/wrappers.ts'
 import { enterHermeticMode, leaveHermeticMode } from '../real-sockets/hermetic-mode.ts'
 import { watchTestFile } from '../saved/test-file-end.ts'
 import { exportCondition, loaderKey } from './entry-loader.ts'
+import { observeJestExpect } from './expect-calls.ts'
 import {
   type CallName,
   type DeclaredTest,
@@ -165,13 +166,14 @@ export default class LightconeEnvironment extends BaseEnvironment {
   }
 
   handleTestEvent(
-    event: CircusEvent & { readonly test?: Block },
+    event: CircusEvent & { readonly test?: Block; readonly runtimeGlobals?: object },
     { testTimeout, rootDescribeBlock, unhandledErrors }: CircusState,
   ): void {
     const { name, test } = event
     this.#runningTests.handleEvent(event, testTimeout)
     // By now Jest has installed its formatters, which scenarios meet too.
     if (name === 'setup') for (const realm of [globalThis, this.global]) wrapStackFormatter(realm)
+    if (name === 'setup') observeJestExpect([this.global, event.runtimeGlobals!])
     // Jest's option `randomize` reorders the blocks afterwards.
     if (name === 'run_start') this.#tests = listTests(rootDescribeBlock)
     if (name === 'run_finish')

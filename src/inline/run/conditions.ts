@@ -1,6 +1,6 @@
 // Evaluates the functions that a test gives to `sim.until` and `sim.always`.
 
-import { types } from 'node:util'
+import { inspect, types } from 'node:util'
 import { captureFrames } from '../../corpus/caller.ts'
 import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { UnavailableStateError, UsageError } from '../../simulator/kernel/errors.ts'
@@ -74,19 +74,23 @@ function isInItemTest(listener: () => void): boolean {
   return caller?.getTypeName() === 'Array' && itemTests.includes(caller.getFunctionName() ?? '')
 }
 
-/** Returns a function that throws if a result of `sim.always` is an error, a message or `false`. */
-export function createResultCheck(origin: CapturedStack | null): (result: unknown) => void {
-  let listsVerdicts = false
-  return (result) => {
-    if (result instanceof Error) throw result
-    // A list comes from `map` in place of `every`. Its strings may be mere data, unless it has once
-    // held nothing but `true`.
-    const results: unknown[] = Array.isArray(result) ? result : []
-    listsVerdicts ||= results.length > 0 && results.every((item) => item === true)
-    const isFalse = result === false || results.includes(false)
-    const listed = listsVerdicts && results.find((item) => typeof item === 'string')
-    const message = isFalse ? 'the check of sim.always returned false' : listed || result
-    if (typeof message === 'string' && message !== '')
-      throw createRejection('InvariantError', message, origin)
-  }
+/** Throws if a result of `sim.always` is an error, a message, `false` or a list with a problem. */
+export function checkResult(result: unknown, origin: CapturedStack | null): void {
+  // A list is one of problems, or comes from `map` in place of `every`.
+  const isList = Array.isArray(result)
+  const problem = isList ? result.flat(Infinity).find(isProblem) : result
+  if (problem instanceof Error) throw problem
+  const reject = (message: string) => createRejection('InvariantError', message, origin)
+  if (problem === false) throw reject('the check of sim.always returned false')
+  if (typeof problem === 'string' && problem !== '') throw reject(problem)
+  if (isList && problem !== undefined)
+    throw reject(`the check of sim.always returned a list with the problem ${formatItem(problem)}`)
 }
+
+/** A matcher returns chai's assertion, which has `__flags`, or a promise, which rejects if it fails. */
+function isProblem(item: unknown): boolean {
+  if (!item || item === true) return item === false
+  return !('__flags' in Object(item)) && !isThenable(item)
+}
+
+const formatItem = (item: unknown) => inspect(item, { depth: 1, breakLength: Infinity })

@@ -12,7 +12,6 @@ import { formatTime, type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { NodeInstance } from '../../simulator/node/instance/node-instance.ts'
 import type { TimerIdentity, TimerRequest } from '../../simulator/node/timer-identity.ts'
 import type { LocalOperation } from '../../simulator/simulation/calls/local-calls.ts'
-import { isFailedCheck, warnOfLeftoverError } from '../checks/leftover-errors.ts'
 import { getDescriber, type NodeDescriber } from '../report/node-describer.ts'
 import {
   type CapturedStack,
@@ -282,13 +281,12 @@ export class Incarnation implements Owner {
     if (this.hasExited) return
     const swallowed = this.errorListeners?.latest
     if (swallowed && swallowed.error === error && mayExit(this.instance)) run.failByExit(error)
-    else if (!run.isWindingDown || isFailedCheck(run, error)) run.fail(error)
-    else if (!run.isOver && !run.isAwaitingExits) warnOfLeftoverError(this.name, error)
+    else run.fail(error)
   }
 
   onUncaught(error: unknown, promise?: object): void {
     if (this.hasExited) return
-    const isFatal = isFailedCheck(this.run, error) || error instanceof InternalError
+    const isFatal = this.run.isFailedCheck(error) || error instanceof InternalError
     const listeners = isFatal ? null : this.errorListeners
     if (promise !== undefined && !isFatal) this.describer?.addEffect('has an unhandled rejection')
     try {

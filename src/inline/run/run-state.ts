@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from 'node:util'
 import { outputListeners } from '../../programs/describe/output-listeners.ts'
+import { isAssertionError } from '../../programs/swallowed-errors.ts'
 import { getOrCreate, increment } from '../../simulator/data/collections.ts'
 import type { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Random } from '../../simulator/kernel/random.ts'
@@ -64,8 +65,12 @@ export class RunState {
   foreignResumeCount = 0
   /** The unsettled results of assertions such as `assert.rejects` and `expect.poll`. */
   readonly assertions = new Set<object>()
-  /** The node on which each assertion failed. */
-  readonly failedAssertions = new Map<Error, string>()
+  /** The assertions that have failed, except those whose errors the test expects. */
+  readonly failedAssertions = new Map<Error, FailedAssertion>()
+  /** The files in which an `assert` is a check of the test. A conformance suite has `null`. */
+  testFiles: readonly string[] | null = null
+  /** The flags of the latest call of vitest's `expect`. */
+  latestExpect: { readonly soft?: boolean } | undefined
   /** The node of each `expect(…)` whose matcher has not been called. */
   readonly unmatchedExpects = new Map<object, { readonly isAlive: boolean }>()
   /** When each async node last received a message or a packet. */
@@ -112,6 +117,16 @@ export class RunState {
     return status
   }
 
+  /** Whether an error fails the test even if its node has a listener for uncaught errors. */
+  isFailedCheck(error: unknown): boolean {
+    if (typeof error !== 'object' || error === null) return false
+    return (
+      isAssertionError(error) ||
+      ['InvariantError', 'UnfinishedError', 'UsageError'].includes((error as Error).name) ||
+      this.failedAssertions.has(error as Error)
+    )
+  }
+
   fail(error: unknown): void {
     if (!this.isAwaitingExits) this.failByExit(error)
   }
@@ -137,6 +152,14 @@ export class RunState {
   allocateCallId(node: string): number {
     return increment(this.callCounts, node)
   }
+}
+
+interface FailedAssertion {
+  readonly node: string
+  /** That of its node when it failed. */
+  readonly eventCount: number
+  /** Whether it is known not to fail the run, as after a retry. */
+  isExcused: boolean
 }
 
 /** The calls of the API that capture a stack trace, for the error with which they may fail. */

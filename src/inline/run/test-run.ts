@@ -21,7 +21,8 @@ import type {
 import type { ConditionMethod } from '../../simulator/simulation/properties/violation.ts'
 import { getNodeLocations } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { isAssertionError } from '../checks/leftover-errors.ts'
+import { isAssertionError } from '../../programs/swallowed-errors.ts'
+import { failIfHidden } from '../checks/hidden-failures.ts'
 import {
   warnOfGenerator,
   warnOfIgnoredResult,
@@ -41,7 +42,7 @@ import type { NodeHandle, Sim, SimNode } from '../sim-interface.ts'
 import { createRejection, createSimNode, reportMisuse } from '../sim-node.ts'
 import { type CapturedStack, captureStack } from '../stack-frames.ts'
 import { countAssertions, takeFinishHooks } from '../vitest/vitest-state.ts'
-import { createResultCheck, guardCondition } from './conditions.ts'
+import { checkResult, guardCondition } from './conditions.ts'
 import { endFaults } from './fault-ending.ts'
 import { findCurrentNode, Incarnation } from './incarnation.ts'
 import { runAsOwner } from './ownership.ts'
@@ -112,11 +113,20 @@ export class TestRun {
     test.unawaited = new Set()
     // Those of a run that was cut short.
     takeFinishHooks()
+    let lastEventOfBody = 0
+    const checkHiddenFailures = () => {
+      failIfHidden(test, lastEventOfBody)
+      return this.state.failure !== null
+    }
     const end = () => {
       this.state.isFinished = true
       this.fakes.finish()
+      if (checkHiddenFailures()) return
       warnOfUnmatchedExpect(test)
-      if (runsToEndTime) return
+      if (runsToEndTime) {
+        this.watchers.watch(test, checkHiddenFailures)
+        return
+      }
       warnOfUnfinishedWork(test, this.watchers)
       completeRun(this.control, this.watchers, test, this.scenario!.until)
     }
@@ -135,6 +145,7 @@ export class TestRun {
     const { eventCount } = test
     const assertionCount = countAssertions()
     const finish = (result: unknown) => {
+      lastEventOfBody = test.eventCount
       const isIdle =
         this.declarations.size === 0 &&
         test.eventCount === eventCount &&
@@ -411,12 +422,11 @@ export class TestRun {
     // Every trial of shrinking needs this stack, and only its first frames.
     const origin = this.state.locatesInvariants ? captureStack(true) : null
     const evaluate = guardCondition(this.state, check, 'sim.always', this.state.addInvariant())
-    const throwIfViolated = createResultCheck(origin)
     const checkInvariant = () => {
       try {
-        throwIfViolated(evaluate())
+        checkResult(evaluate(), origin)
       } catch (error) {
-        // Unlike other code, an invariant fails the test with any error after the body has returned.
+        // The first evaluation is in the body, which might catch the error.
         this.state.fail(error)
         throw error
       }

@@ -1,9 +1,8 @@
 // Observes what becomes of the value given to each `expect`. vitest calls `withTest` on every new
 // assertion, and every matcher reads the value from chai's flags.
 
-import { types } from 'node:util'
-import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
-import { expectErrors } from '../checks/hidden-failures.ts'
+import { excuseRetriedExpect, expectErrors } from '../checks/hidden-failures.ts'
+import { warnOfPromise } from '../checks/run-warnings.ts'
 import { addSpy } from '../globals/spies.ts'
 import { type VirtualFunction, wrapFunctions } from '../globals/wrappers.ts'
 import { findAssertionPrototype } from './vitest-state.ts'
@@ -11,6 +10,7 @@ import { findAssertionPrototype } from './vitest-state.ts'
 interface Flags {
   object: unknown
   readonly negate?: boolean
+  readonly soft?: boolean
   readonly promise?: 'resolves' | 'rejects'
   /** The matcher. */
   readonly _name?: string
@@ -23,9 +23,12 @@ const withTest: VirtualFunction = (node, _, callOriginal, assertion: { __flags: 
   let value = flags.object
   addSpy(value)
   run.unmatchedExpects.set(flags, node)
+  run.latestExpect = flags
+  // A test that checks an error expects it.
+  run.failedAssertions.delete(value as Error)
   Object.defineProperty(flags, 'object', {
     get() {
-      run.unmatchedExpects.delete(flags)
+      if (run.unmatchedExpects.delete(flags)) excuseRetriedExpect(node)
       return value
     },
     // `rejects` stores the error here, which the test therefore expects.
@@ -37,21 +40,14 @@ const withTest: VirtualFunction = (node, _, callOriginal, assertion: { __flags: 
   return result
 }
 
-function warnOfPromise({ object, promise, negate, _name: matcher }: Flags): void {
-  const alwaysPasses = negate || matcher === 'toBeDefined' || matcher === 'toBeTruthy'
-  if (types.isPromise(object) && promise === undefined && matcher !== undefined && alwaysPasses)
-    emitDiagnostic({
-      code: 'suspicious-code',
-      subject: 'expect/promise',
-      message: `${matcher} was given a promise, not its result. Add await.`,
-    })
-}
-
 export function observeExpectCalls(): void {
   wrapFunctions(findAssertionPrototype() ?? {}, 'expect.', {
     withTest,
-    assert(_node, _args, callOriginal, assertion: { __flags: Flags }) {
-      warnOfPromise(assertion.__flags)
+    assert(_node, args: unknown[], callOriginal, { __flags: flags }: { __flags: Flags }) {
+      const { object: value, promise, negate: isNegated = false, _name: matcher } = flags
+      const [_isMet, _message, _negatedMessage, expected] = args
+      if (promise === undefined && matcher !== undefined)
+        warnOfPromise({ value, matcher, expected, isNegated })
       return callOriginal()
     },
     toThrow: expectErrors,

@@ -1,22 +1,23 @@
 import assert from 'node:assert'
 import { setTimeout as delay } from 'node:timers/promises'
-import { crash, ms } from 'lightcone'
+import { crash, ms, percentile } from 'lightcone'
+import type { Sim } from 'lightcone/inline'
 import { expect, it } from 'vitest'
-import { describeHiddenFailure } from '../../../src/inline/checks/hidden-failures.ts'
-import { findCurrentNode } from '../../../src/inline/run/incarnation.ts'
-import { runOnce } from '../run-once.ts'
+import { listWarnings, runOnce } from '../run-once.ts'
+import { retry, runJob, withdraw } from './other-code.ts'
 
-/** Runs `body` with a node's handle, and returns the warning about that run. */
-async function findWarning(body) {
-  let state: Parameters<typeof describeHiddenFailure>[0]
+/** Runs `body` with a node's handle, and returns the message of the failure or warning, if any. */
+function findMessage(body) {
   const test = async (sim) => {
-    state = findCurrentNode()!.run
     const node = sim.node('a', () => 0)
     await body(node, sim)
     await sim.sleep(ms(50))
   }
-  await runOnce(test)
-  return describeHiddenFailure(state!)
+  const diagnostics = { 'hidden-failure': 'error', 'not-checked': 'off' } as const
+  return runOnce(test, { budget: 0, diagnostics }).then(
+    () => undefined,
+    ({ message }) => message,
+  )
 }
 
 expect.extend({
@@ -31,10 +32,10 @@ const checks = {
   assert: async () => assert.equal(1, 2, 'planted'),
   resolves: () => expect(Promise.resolve(1), 'planted').resolves.toBe(2),
 }
-const warning = /failed on 'a' with seed 1, .*planted/
+const failure = /^planted.*This check failed on 'a'/s
 
 it.for(Object.entries(checks))(
-  'reports a hidden failure of %s',
+  'a hidden failure of %s fails the run',
   { tags: 'slow' },
   async ([, check]) => {
     const holdError = () => [check().finally(() => delay(100))]
@@ -50,14 +51,41 @@ it.for(Object.entries(checks))(
         await sim.sleep(ms(500))
       },
     ]
-    for (const hide of hiders) expect(await findWarning(hide)).toMatch(warning)
+    for (const hide of hiders) expect(await findMessage(hide)).toMatch(failure)
   },
 )
 
-it("reports the body's own hidden failure, but no assert that it expects to throw", async () => {
-  for (const check of [checks.expect, async () => assert.fail('planted')])
-    expect(await findWarning(() => check().catch(() => {}))).toMatch(/on 'test' .*planted/)
-  expect(await findWarning(() => expect(checks.assert()).rejects.toThrow())).toBeUndefined()
+it("the body's own hidden failure fails the run, unless it expects that error", async () => {
+  expect(await findMessage(() => checks.expect().catch(() => {}))).toMatch(/^planted.*on 'test'/s)
+  const last = runOnce(() => checks.assert().catch(() => {}), { budget: 0 })
+  await expect(last).rejects.toThrow(/^planted.*on 'test'/s)
+  expect(await findMessage(() => expect(checks.assert()).rejects.toThrow())).toBeUndefined()
+  const inspect = () => checks.assert().catch((error) => expect(error).toBeInstanceOf(Error))
+  expect(await findMessage(inspect)).toBeUndefined()
+})
+
+it.for(['expect', 'assert'])('a stub that the body calls through a queue fails with %s', (name) =>
+  expect(findMessage(() => runJob(checks[name]))).resolves.toMatch(/^planted.*on 'test'/s),
+)
+
+it("a stub's later success does not make up for its failure", async () => {
+  const check = (count: number) => runJob(() => expect(count, 'planted').toBe(2))
+  const sendTwice = async (node) => {
+    for (const count of [1, 2]) await node.run(() => check(count))
+  }
+  expect(await findMessage(sendTwice)).toMatch(failure)
+  expect(await findMessage(() => Promise.all([1, 2].map(check)))).toMatch(/^planted/)
+})
+
+it('a check fails a run that goes on after the body has returned', async () => {
+  const holds = [percentile('low', 'latency', 50, { below: 1 })]
+  const body = (sim: Sim) => sim.node('a', () => [delay(50).then(() => runJob(checks.expect))])
+  await expect(runOnce(body, { holds, budget: 0 })).rejects.toThrow(failure)
+})
+
+it('an assert of the code under test gets only a warning', async () => {
+  const body = (sim: Sim) => sim.node('bank', () => {}).run(() => runJob(() => withdraw(-1)))
+  expect(await listWarnings(body)).toEqual(['hidden-failure:assertion'])
 })
 
 it('ignores an assert that a task expects to throw, but not a hidden one beside it', async () => {
@@ -67,16 +95,16 @@ it('ignores an assert that a task expects to throw, but not a hidden one beside 
     await expect(checks.assert()).rejects.toThrow()
     await assert.rejects(checks.assert)
   }
-  expect(await findWarning((node) => node.run(expectErrors))).toBeUndefined()
+  expect(await findMessage((node) => node.run(expectErrors))).toBeUndefined()
   const hide = () => checks.assert().catch(expectErrors)
-  expect(await findWarning((node) => node.run(hide))).toMatch(warning)
+  expect(await findMessage((node) => node.run(hide))).toMatch(failure)
 })
 
 it("ignores a node's assert only if the body that expects an error receives it", async () => {
   const check = (task) => (node) => expect(node.run(task)).rejects.toThrow()
-  expect(await findWarning(check(checks.assert))).toBeUndefined()
+  expect(await findMessage(check(checks.assert))).toBeUndefined()
   const replaceError = () => checks.assert().catch(() => Promise.reject(new Error('other')))
-  expect(await findWarning(check(replaceError))).toMatch(warning)
+  expect(await findMessage(check(replaceError))).toMatch(failure)
 })
 
 it('leaves assertion errors as they were', async () => {
@@ -87,14 +115,27 @@ it('leaves assertion errors as they were', async () => {
   expect(error.stack.split('\n')[1]).toContain('hidden-failures.test.ts')
 })
 
-it('says that a retried or expected failure can be ignored', async () => {
-  const retry = async (_, sim) => {
-    for (let attempt = 1; ; attempt++)
+it.for<[string, (count: number) => unknown]>([
+  ['toBe', (count) => expect(count).toBe(3)],
+  ['not', (count) => expect([1, 2]).not.toContain(count)],
+  ['toEqual', (count) => expect({ count }).toEqual({ count: 3 })],
+  ['toThrow', (count) => expect(() => JSON.parse(count < 3 ? '1' : '{')).toThrow()],
+  ['resolves', (count) => expect(Promise.resolve(count)).resolves.toBe(3)],
+  ['a custom matcher', (count) => expect(count).toBeOneOf([3])],
+])('a retried check with %s gets only a warning, unless it never passes', async ([, check]) => {
+  expect(await findMessage(() => retry(3, check))).toMatch(/^The test is undecided.*Ignore this/s)
+  expect(await findMessage(() => retry(2, check))).toContain("This check failed on 'test'")
+})
+
+it('sim.until may catch the failures of a check', async () => {
+  const wait = (node, sim: Sim) => {
+    let count = 0
+    const isReady = () => {
       try {
-        return expect(attempt).toBe(2)
-      } catch {
-        await sim.sleep(1)
-      }
+        return [expect(count).toBe(1)]
+      } catch {}
+    }
+    return Promise.all([sim.until(isReady), node.run(() => count++)])
   }
-  expect(await findWarning(retry)).toContain('Ignore this if')
+  expect(await findMessage(wait)).toMatch(/^The test is undecided/)
 })

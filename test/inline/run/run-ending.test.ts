@@ -9,13 +9,14 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { listWarnings, runOnce } from '../run-once.ts'
 
 describe('after the body has returned', () => {
-  it('the timeout of a call that a quorum did not need is a warning', async () => {
-    const body = async (sim: Sim) => {
+  it('the timeout of a call that a quorum did not need fails the test, unless it is caught', async () => {
+    const put = (onError?: () => void) => async (sim: Sim) => {
       for (const name of 'ab') sim.node(name, (node) => node.onMessage(() => 'ok'))
       await sim.inject(crash('b'))
-      await new Promise((done) => [...'ab'].map((name) => sim.call(name, 'put').then(done)))
+      await new Promise((done) => [...'ab'].map((name) => sim.call(name, 1).then(done, onError)))
     }
-    expect(await listWarnings(body)).toEqual(['dropped-work:leftover-error'])
+    await expect(runOnce(put(), { budget: 0 })).rejects.toThrow('b did not reply')
+    expect(await listWarnings(put(() => {}))).toEqual([])
   })
 
   it('any error of an invariant still fails the test', async () => {

@@ -307,23 +307,23 @@ it('sim.until can wait for a stored callback', () =>
     expect(await sim.until(() => callback)).toBe(callback)
   }))
 
-it('sim.always tells a list of messages from a list of data', { tags: 'slow' }, async () => {
-  const run = (describe) =>
-    runOnce(
-      async (sim) => {
-        const values = [1]
-        sim.always(() => values.map(describe))
-        await sim.sleep(1)
-        values[0] = 2
-      },
-      { budget: 0 },
-    )
-  await expect(run((value) => value === 1 || 'it moved')).rejects.toThrow(/^it moved/)
-  await run(String)
-})
+it.for<[string, unknown[], RegExp]>([
+  ['a message', ['two leaders'], /^two leaders/],
+  ['a message beside true', [true, 'it moved'], /^it moved/],
+  ['an error', [undefined, new Error('lost')], /^lost/],
+  ['a record', [{ node: 'a' }], /the problem { node: 'a' }/],
+  ['an id', [7], /the problem 7/],
+  ['a nested list', [[], ['it moved']], /^it moved/],
+])('sim.always fails on a list with %s', { tags: 'slow' }, ([, list, message]) =>
+  expect(runOnce((sim) => sim.always(() => list), { budget: 0 })).rejects.toThrow(message),
+)
 
-it('sim.always ignores a record of data that holds true', () =>
-  runOnce(async (sim) => sim.always(() => [true, 'leader'])))
+it('sim.always accepts a list without a problem', () =>
+  runOnce(async (sim) => {
+    sim.always(() => [])
+    sim.always(() => [true, undefined, null, 0, '', []])
+    sim.always(() => [1, 2].map((value) => expect(value).toBeGreaterThan(0)))
+  }))
 
 it('a body that only returns a function is refused', async () => {
   await expect(runOnce(() => async () => {})).rejects.toThrow(/only returned a function/)

@@ -1,0 +1,76 @@
+// Observes the calls of Jest's `expect` in nodes: whether each gets a matcher, and whether that fails.
+// Jest creates its error before it knows the result, so the matchers are wrapped instead.
+
+import { types } from 'node:util'
+import { isThenable } from '../../simulator/node/step.ts'
+import {
+  excuseRetriedExpect,
+  expectErrors,
+  noteFailedAssertion,
+} from '../checks/hidden-failures.ts'
+import { warnOfPromise } from '../checks/run-warnings.ts'
+import { trackAssertion } from '../globals/assertions.ts'
+import { type VirtualFunction, wrapFunctions } from '../globals/wrappers.ts'
+import type { Incarnation } from '../run/incarnation.ts'
+
+interface Expectation {
+  readonly node: Incarnation
+  readonly value: unknown
+}
+
+const observeExpect: VirtualFunction = (node, [value]: unknown[], callOriginal) => {
+  const matchers = callOriginal() as object
+  const expectation = { node, value }
+  node.run.unmatchedExpects.set(expectation, node)
+  // A test that checks an error expects it.
+  node.run.failedAssertions.delete(value as Error)
+  return observeMatchers(matchers, expectation, [])
+}
+
+/** @param modifiers The path to `matchers`, such as `resolves` and `not`. */
+function observeMatchers(matchers: object, expectation: Expectation, modifiers: string[]): object {
+  return new Proxy(matchers, {
+    get(_, key) {
+      const member = Reflect.get(matchers, key)
+      if (typeof key !== 'string' || !Object.hasOwn(matchers, key)) return member
+      if (typeof member !== 'function')
+        return observeMatchers(member, expectation, [...modifiers, key])
+      return (...args: unknown[]) =>
+        callMatcher(expectation, modifiers, key, args[0], () => member(...args))
+    },
+  })
+}
+
+function callMatcher(
+  expectation: Expectation,
+  modifiers: readonly string[],
+  matcher: string,
+  expected: unknown,
+  call: () => unknown,
+): unknown {
+  const { node, value } = expectation
+  const { unmatchedExpects, failedAssertions } = node.run
+  unmatchedExpects.delete(expectation)
+  excuseRetriedExpect(node)
+  if (modifiers.every((modifier) => modifier === 'not'))
+    warnOfPromise({ value, matcher, expected, isNegated: modifiers.length > 0 })
+  if (modifiers.includes('rejects') && types.isPromise(value))
+    value.catch((error) => failedAssertions.delete(error))
+  const noteAndThrow = (error: unknown): never => {
+    if (types.isNativeError(error)) noteFailedAssertion(node, error)
+    throw error
+  }
+  try {
+    const result = matcher.startsWith('toThrow')
+      ? expectErrors(node, [] as never, call, undefined as never)
+      : call()
+    return isThenable(result) ? trackAssertion(node, result.then(undefined, noteAndThrow)) : result
+  } catch (error) {
+    return noteAndThrow(error)
+  }
+}
+
+/** @param owners The objects that have `expect`: the sandbox, and the source of `@jest/globals`. */
+export function observeJestExpect(owners: readonly object[]): void {
+  for (const owner of owners) wrapFunctions(owner, 'jest.', { expect: observeExpect })
+}
