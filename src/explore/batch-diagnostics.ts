@@ -20,6 +20,7 @@ import {
   describeIdleChecks,
   describeIdleFaults,
   describeNotExercised,
+  excuseAbsences,
 } from './idle-checks.ts'
 import { describeIgnoredMessages } from './ignored-messages.ts'
 import {
@@ -96,7 +97,7 @@ export function listRunDiagnostics(
   isOfOneProperty = false,
 ): Diagnostic[] {
   return [
-    ...(run.diagnostics ?? []),
+    ...excuseAbsences(run.diagnostics ?? []),
     ...listCopyWarnings(scenario, isOfOneProperty),
     ...describeIgnoredMessages(scenario, run.stats.ignored),
     ...listSkippedDistributions(scenario),

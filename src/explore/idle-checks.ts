@@ -43,6 +43,23 @@ export function selectGaps(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   return diagnostics.filter((diagnostic) => cases.includes(diagnostic.case))
 }
 
+/** The errors that say what never happened in a test's runs. */
+const absenceCases: readonly Diagnostic['case'][] = [
+  'failed-baseline',
+  'failed-starts',
+  'unreached-check',
+  'idle-commands',
+  'missing-value',
+]
+
+/** Gives those errors the level of their code, for one run or a sample: another run may differ. */
+export function excuseAbsences(diagnostics: readonly Diagnostic[]): Diagnostic[] {
+  return diagnostics.map((diagnostic) => {
+    const { case: narrower, ...general } = diagnostic
+    return absenceCases.includes(narrower) ? general : diagnostic
+  })
+}
+
 function findExtent(scenario: Scenario, { seeds }: Batch, { extent }: CoverageScope): Extent {
   if (extent !== undefined && extent !== 'whole') return extent
   return hasFewSeeds(scenario, seeds) || narrowsSwarm(scenario) ? 'part' : 'whole'

@@ -19,7 +19,7 @@ import {
   listReplayDiagnostics,
 } from './batch-diagnostics.ts'
 import { evaluateBatch } from './batch-verdict.ts'
-import { describeNotExercised, selectGaps } from './idle-checks.ts'
+import { describeNotExercised, excuseAbsences, selectGaps } from './idle-checks.ts'
 
 export type Verdict = 'passed' | 'failed' | 'undecided'
 
@@ -134,7 +134,9 @@ export function decideCampaign(
     reasons.push({ type: 'no-property', names: [] })
   if (scope.isStrict && reasons.length === 0 && isAnythingIdle(scenario, batch))
     reasons.push({ type: 'strict', names: [] })
-  return decide(reasons, applyLevels(select(found), scenario.diagnostics))
+  const isSample = scope.isReplay || scope.extent === 'sample'
+  const counted = isSample ? excuseAbsences(select(found)) : select(found)
+  return decide(reasons, applyLevels(counted, scenario.diagnostics))
 }
 
 /**

@@ -55,6 +55,7 @@ export class StartHistory {
       : `each of its ${this.failureCount} starts in a run without faults`
     emitDiagnostic({
       code: 'failing-program',
+      case: 'failed-starts',
       subject: id,
       message: `the program of '${id}' failed after ${starts}, so the pass may say nothing about it. Its last failure: ${this.lastError}. To see that in full, remove restartAfter.`,
     })

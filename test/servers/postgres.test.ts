@@ -171,9 +171,7 @@ describe('a server', () => {
 
   it('reports that two databases of applications share their tables', async () => {
     const openAll = (names) =>
-      run(() => Promise.all(names.map((database) => connect({ host: 'db', database }))), {
-        diagnostics: { 'not-simulated': 'error' },
-      })
+      run(() => Promise.all(names.map((database) => connect({ host: 'db', database }))))
     await expect(openAll(['orders', 'billing'])).rejects.toThrow('share their tables')
     await openAll(['postgres', 'stock', 'stock'])
   })

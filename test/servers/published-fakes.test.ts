@@ -40,7 +40,7 @@ describe('ioredis-mock', () => {
   it('is refused if its instances share their data', () =>
     expect(bookSeat(() => new Redis(), false)).rejects.toThrow("'redis' outlives a run"))
 
-  it('gets a warning if shared data hides a lost write', async () => {
+  it('is undecided if shared data hides a lost write', async () => {
     const test = search(drops, async (sim) => {
       const redis = sim.fake('redis', new Redis({ port: 6_999 }))
       await redis.set('session', 'alice').catch(() => {})

@@ -405,18 +405,14 @@ describe('the front ends', { tags: 'slow' }, () => {
   })
 
   it.for([
-    ['a false result', 'returned false'],
     ['one idle seed', "not exercised: 'linearizability'"],
     ['a second node', 'ignores its second node'],
     ['an unanswered send', 'was dropped'],
-    ['a generator as a task', 'is a generator'],
     ['an unreached check', 'no run reached'],
     ['an unawaited receive', 'was dropped'],
-    ['a late console.assert', 'console.assert failed'],
     ['an accepted undecided run', 'accepted an undecided run'],
     ['a condition that is met before the start', 'had not started'],
     ['a condition that is met while the nodes are down', 'were down'],
-    ['a last message under an invariant', 'before its last message'],
     ['an async method in a check', 'calls an async function'],
     ['a task that outlasts the run', 'was dropped'],
     ['a field of nodes that are down', 'were down'],
@@ -427,26 +423,35 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['plans of a failed script', 'the script fails with seed 1'],
     ['a vacuous run', 'not-exercised:p'],
     ['a vacuous run without a crash', 'not-exercised:p'],
-    ['a field of a handle', 'Read value.isLeader'],
     ['parameters in a copy', 'Use withParameters'],
     ['an unawaited sleep', 'Add await'],
     ['an unawaited call', 'Add await'],
     ['an accepted violation', "'p' was violated"],
     ['a node that never returns', 'always undefined'],
-    ['a bare expect in the body', 'without a matcher'],
-    ['a done callback', 'no done callback'],
     ['a cut run', 'a handler threw'],
     ['a distribution in one run', "'fast' is not checked"],
     ['a distribution in check', "'fast' is not checked"],
     ['a distribution in one inline run', "'fast' is not checked"],
     ['an undecided run', 'is undecided, which may have cut'],
-    ['a hidden failure of a guided run', 'with guided run'],
     ['a guided livelock', 'guided runs reached the limit'],
     ['a guided livelock in check', 'guided runs reached the limit'],
     ['a guided livelock inline', 'guided runs reached the limit'],
   ])('warn of %s', ([test, text]) => {
     expect(failures[0]).toMatch(new RegExp(`> ${test}\\n((Note|Warning).*\\n)*.*${text}`))
     expect(findPrinted(test)).toBeUndefined()
+  })
+
+  it.for([
+    ['a false result', 'returned false'],
+    ['a generator as a task', 'is a generator'],
+    ['a late console.assert', 'console.assert failed'],
+    ['a last message under an invariant', 'before its last message'],
+    ['a field of a handle', 'Read value.isLeader'],
+    ['a bare expect in the body', 'without a matcher'],
+    ['a done callback', 'no done callback'],
+    ['a hidden failure of a guided run', 'but guided run'],
+  ])('do not pass %s', ([test, text]) => {
+    expect(findPrinted(test)).toContain(text)
   })
 
   it("give the viewer the source of a program's steps", () => {

@@ -50,7 +50,7 @@ export class RunDatabase {
     execute(this.control, `alter database postgres rename to ${defaultName}`)
   }
 
-  /** Takes the name of a login, and warns if its client may expect separate tables. */
+  /** Takes the name of a login, and reports if its client may expect separate tables. */
   open(requested: string): void {
     this.rename(requested)
     // Tools connect to `postgres` to look for their own database.
@@ -59,8 +59,9 @@ export class RunDatabase {
     if (requested !== this.firstName)
       emitDiagnostic({
         code: 'not-simulated',
+        case: 'shared-tables',
         subject: 'database-names',
-        message: `the databases '${this.firstName}' and '${requested}' of one PostgreSQL node share their tables. To keep them apart, call postgres() once for each.`,
+        message: `the databases '${this.firstName}' and '${requested}' of one PostgreSQL node share their tables, so a query in the wrong one would succeed. To keep them apart, call postgres() once for each.`,
       })
   }
 

@@ -8,6 +8,9 @@ import { formatSite, getLayer, hasSucceeded, isFromClient } from './call-sites.t
 
 const namedCallsMax = 10
 
+/** A status of 4xx other than 404, in HTTP/1 and HTTP/2, and the codes of gRPC that stand for one. */
+const refusalPattern = /^HTTP\/1\.[01] 4(?!04)|\n:status: 4(?!04)|\ngrpc-status: (?:[36-9]|1[016])\s/
+
 export function describeUntestedCalls(calls: readonly string[]): Diagnostic[] {
   if (calls.length === 0) return []
   const distinct = [...new Set(calls)]
@@ -49,7 +52,10 @@ export function describeFailedBaseline(calls: readonly Call[], scenario: Scenari
   if (last === undefined || decisive.some(hasSucceeded)) return []
   const caller = ofClients.length > 0 ? ` of ${last.from}` : ''
   const message = `no call${caller} succeeded in the run without faults (${formatSite(last)} ${describeFailure(last)}), so the faults may have tested nothing. Check that the service starts, and its address and credentials.`
-  return [{ code: 'not-exercised', subject: 'successful-call', message }]
+  const warning: Diagnostic = { code: 'not-exercised', subject: 'successful-call', message }
+  // A test of a refusal has reached its service.
+  const isRefused = decisive.some(({ reply }) => refusalPattern.test(reply?.bytes ?? ''))
+  return [isRefused ? warning : { ...warning, case: 'failed-baseline' }]
 }
 
 function describeFailure(call: Call): string {

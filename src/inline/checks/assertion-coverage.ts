@@ -73,9 +73,13 @@ export class AssertionCoverage {
     if (hasCalledExpect) this.addCheck()
   }
 
+  hasChecked(): boolean {
+    return this.hasOtherChecks || countAssertions() > this.ignoredAssertionCount
+  }
+
   /** Leaves out the optional assertions if the test has checked anything else. */
   describeUnreached(): string[] {
-    const hasChecked = this.hasOtherChecks || countAssertions() > this.ignoredAssertionCount
+    const hasChecked = this.hasChecked()
     return [...this.unreached.values()]
       .filter(({ isOptional }) => !(isOptional && hasChecked))
       .map(

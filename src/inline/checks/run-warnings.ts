@@ -1,4 +1,4 @@
-// Warns of mistakes in a test body that let a run pass without its checks.
+// Reports mistakes in a test body that let a run pass without its checks.
 
 import { types } from 'node:util'
 import type { Fault } from '../../simulator/faults/fault.ts'
@@ -42,7 +42,8 @@ export function warnOfUnfinishedWork(test: Incarnation, watchers: Watchers): voi
 export function warnOfUnawaitedEnding(): void {
   emitDiagnostic({
     code: 'dropped-work',
-    subject: 'sim.endFaults',
+    case: 'early-end',
+subject: 'sim.endFaults',
     message:
       'the test body returned before sim.endFaults() had finished, so its checks missed what the faults delayed. Add await.',
   })
@@ -58,7 +59,8 @@ function warnOfUncheckedMessage(
   if (hasInvariant)
     emitDiagnostic({
       code: 'dropped-work',
-      subject: 'last-message',
+      case: 'early-end',
+subject: 'last-message',
       message: `the test ended before its last message reached '${lastSend.to}' and was checked. Use sim.call, or wait.`,
     })
 }
@@ -68,8 +70,9 @@ export function warnOfUnmatchedExpect({ run }: Incarnation): void {
   if ([...run.unmatchedExpects.values()].some(({ isAlive }) => isAlive))
     emitDiagnostic({
       code: 'suspicious-code',
-      subject: 'expect/matcher',
-      message: 'expect() was called without a matcher. Call one, such as toBe(true).',
+      case: 'empty-check',
+subject: 'expect/matcher',
+      message: 'expect() was called without a matcher, and so checked nothing. Call one, such as toBe(true).',
     })
 }
 
@@ -86,8 +89,10 @@ export function warnOfPromise({ value, matcher, expected, isNegated }: MatcherCa
   if (types.isPromise(value) && alwaysPasses)
     emitDiagnostic({
       code: 'suspicious-code',
+      // A test may mean to compare two promises.
+      ...(!types.isPromise(expected) && { case: 'empty-check' }),
       subject: 'expect/promise',
-      message: `${matcher} was given a promise, not its result. Add await.`,
+      message: `${matcher} was given a promise, not its result, and so checked nothing. Add await.`,
     })
 }
 
@@ -95,7 +100,8 @@ export function warnOfIgnoredResult(result: unknown): void {
   if (result === false)
     emitDiagnostic({
       code: 'ignored-input',
-      subject: 'body-result',
+      case: 'ignored-code',
+subject: 'body-result',
       message: 'the test body returned false, which is ignored. Use expect.',
     })
 }
@@ -104,8 +110,9 @@ export function warnOfDoneCallback(body: { readonly length: number }, result: un
   if (result === undefined && body.length > 1)
     emitDiagnostic({
       code: 'ignored-input',
-      subject: 'done-callback',
-      message: 'the test body gets no done callback. Return a promise.',
+      case: 'ignored-code',
+subject: 'done-callback',
+      message: 'the test body gets no done callback, so its run did not wait for one. Return a promise.',
     })
 }
 
@@ -124,8 +131,9 @@ export function watchHandleFields<Handle extends object>(
       if (typeof key === 'string' && !(key in handle) && Object.hasOwn(getValue() ?? {}, key))
         emitDiagnostic({
           code: 'suspicious-code',
-          subject: `handle/${key}`,
-          message: `a node's handle has no ${key}. Read value.${key}.`,
+          case: 'empty-check',
+subject: `handle/${key}`,
+          message: `a node's handle has no ${key}, so the test read undefined. Read value.${key}.`,
         })
       return Reflect.get(handle, key)
     },
@@ -136,7 +144,8 @@ export function warnOfGenerator(task: unknown): void {
   if (types.isGeneratorFunction(task))
     emitDiagnostic({
       code: 'ignored-input',
-      subject: 'generator',
+      case: 'ignored-code',
+subject: 'generator',
       message: 'a node or task is a generator, which is not run. Remove the *.',
     })
 }

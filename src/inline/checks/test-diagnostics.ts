@@ -18,9 +18,10 @@ export const skippedCleanupNote: Diagnostic = {
     'the remaining long runs were skipped, because one reached a limit before its body had cleaned up, and left state outside the body. Raise until or events.',
 }
 
-const idleCommandsNote: Diagnostic = {
+const idleCommands: Diagnostic = {
   code: 'never-ran',
-  subject: 'commands',
+  case: 'idle-commands',
+subject: 'commands',
   message:
     "no generated command ever ran. Pass the commands to fc.asyncModelRun, and make sure that some command's check accepts the initial model.",
 }
@@ -111,7 +112,7 @@ export class TestDiagnostics {
     if (batch.failed === 0) this.addUncheckedCode()
     if (!isSingleRun) this.addFixedFailures()
     const { hiddenFailure, hasCommands, hasRunCommand } = inline.getObservations()
-    if (hasCommands && !hasRunCommand && batch.failed === 0) found.add(idleCommandsNote)
+    if (hasCommands && !hasRunCommand && batch.failed === 0) found.add(idleCommands)
     if (hiddenFailure)
       found.add({ code: 'hidden-failure', subject: 'assertion', message: hiddenFailure })
     const own = [
@@ -163,17 +164,21 @@ export class TestDiagnostics {
       if (!this.definedValues.has(name))
         found.add({
           code: 'suspicious-code',
-          subject: `${name}/value`,
+          case: 'missing-value',
+subject: `${name}/value`,
           message: `the value of '${name}' is read, but always undefined. Its function must return one, and not await endless work.`,
         })
     for (const [index, isEvaluated] of this.evaluatedInvariants.entries())
       if (!isEvaluated)
         found.add({
           code: 'not-checked',
-          subject: `invariant-${index + 1}`,
+          case: 'unreached-check',
+subject: `invariant-${index + 1}`,
           message: `sim.always #${index + 1} was not evaluated, because a table that it reads stayed locked until the end of every run. End the transaction that holds the lock.`,
         })
+    // Beside other checks, the pass is true, and the assertion may be meant for a rare outcome.
+    const severity = coverage.hasChecked() ? {} : ({ case: 'unreached-check' } as const)
     for (const [index, message] of coverage.describeUnreached().entries())
-      found.add({ code: 'not-checked', subject: `assertion-${index + 1}`, message })
+      found.add({ code: 'not-checked', ...severity, subject: `assertion-${index + 1}`, message })
   }
 }

@@ -40,14 +40,15 @@ function capture({ run, instance, name, describer }: Incarnation, formatText: ()
 
 const log: VirtualFunction = (node, args: unknown[]) => capture(node, () => format(...args))
 
-/** A failure warns, because the output of its run is probably discarded. */
+/** A failure is reported, because the output of its run is probably discarded. */
 const assert: VirtualFunction = (node, [isTrue, ...args]: unknown[]) => {
   if (isTrue) return
   capture(node, () => `Assertion failed: ${format(...args)}`)
   emitDiagnostic({
     code: 'hidden-failure',
+    case: 'console-assert',
     subject: 'console.assert',
-    message: 'a console.assert failed, which fails no test. Use expect.',
+    message: 'a console.assert failed, but it only prints, so its run went on unchecked. Use expect or node:assert.',
   })
 }
 

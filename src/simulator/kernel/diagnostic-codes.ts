@@ -119,7 +119,7 @@ export const diagnosticCodes = {
       'The methods of a fake returned no native promise, so they took effect at once, without delays or faults.',
   },
   'surviving-state': {
-    level: 'warn',
+    level: 'error',
     meaning: 'The data of a fake outlived a run, so later runs did not start as the first did.',
   },
   'not-simulated': {
@@ -246,6 +246,56 @@ export const diagnosticCases = {
     level: 'error',
     meaning:
       'The checker could miss a violation, as when writes repeat a value. Only the assumptions `samples` and `sessions` are warnings.',
+  },
+  'failed-baseline': {
+    code: 'not-exercised',
+    level: 'error',
+    meaning: "No call succeeded in the run without faults, and no service refused one, as with a status of 4xx other than 404.",
+  },
+  'failed-starts': {
+    code: 'failing-program',
+    level: 'error',
+    meaning: "The test is more than one named seed, a replay or a shard.",
+  },
+  'unreached-check': {
+    code: 'not-checked',
+    level: 'error',
+    meaning: "No run of an inline test reached any of its checks, or could evaluate one of its invariants.",
+  },
+  'idle-commands': {
+    code: 'never-ran',
+    level: 'error',
+    meaning: "No command of `fc.commands` ran.",
+  },
+  'missing-value': {
+    code: 'suspicious-code',
+    level: 'error',
+    meaning: "An inline test reads the `value` of a node that has none in any run.",
+  },
+  'empty-check': {
+    code: 'suspicious-code',
+    level: 'error',
+    meaning: "An `expect` has no matcher or takes a promise for its result, or a check reads a field from a handle instead of its `value`.",
+  },
+  'ignored-code': {
+    code: 'ignored-input',
+    level: 'error',
+    meaning: "The body of an inline test returns `false` or takes a `done` callback, or a node or task is a generator.",
+  },
+  'early-end': {
+    code: 'dropped-work',
+    level: 'error',
+    meaning: "The body did not await `sim.endFaults()`, or returned before an invariant could see its last message.",
+  },
+  'console-assert': {
+    code: 'hidden-failure',
+    level: 'error',
+    meaning: "A `console.assert` failed in an inline test.",
+  },
+  'shared-tables': {
+    code: 'not-simulated',
+    level: 'error',
+    meaning: "Clients asked one PostgreSQL node for two databases, which share their tables.",
   },
   'swept-bound': {
     code: 'hidden-failure',

@@ -9,7 +9,7 @@ const setup = () => ({ model: {}, real: {} })
 const note = '[never-ran:commands]'
 
 const run = (options: SimulatedOptions, body: Parameters<typeof simulated>[1]) =>
-  simulated({ seeds: 5, corpus: false, diagnostics: { 'never-ran': 'error' }, ...options }, body)
+  simulated({ seeds: 5, corpus: false, ...options }, body)
 
 describe.each([
   ['alone', (commands) => commands, (operations) => operations],
@@ -18,21 +18,21 @@ describe.each([
 ])('generated commands %s', (_, wrap, unwrap) => {
   const runModel = (sim) => fc.asyncModelRun(setup, unwrap(sim.operations))
 
-  test('get a note if no precondition ever holds', () =>
+  test('are undecided if no precondition ever holds', () =>
     expect(run({ operations: wrap(createCommands(false)) }, runModel)).rejects.toThrow(note))
 
-  test('get a note if the body does not run them', () =>
+  test('are undecided if the body does not run them', () =>
     expect(
       run({ operations: wrap(createCommands(true)) }, (sim) =>
         expect(unwrap(sim.operations)).toBeDefined(),
       ),
     ).rejects.toThrow(note))
 
-  test('get no note if some run', () => run({ operations: wrap(createCommands(true)) }, runModel))
+  test('pass if some run', () => run({ operations: wrap(createCommands(true)) }, runModel))
 })
 
-test('the note about commands fails no strict test', () =>
-  run({ operations: createCommands(false), diagnostics: 'error' }, async (sim) => {
+test('in one named seed, the note about commands fails no strict test', () =>
+  simulated({ seed: 1, corpus: false, operations: createCommands(false), diagnostics: 'error' }, async (sim) => {
     await fc.asyncModelRun(setup, sim.operations)
     expect(sim.operations).toBeInstanceOf(Array)
   }))

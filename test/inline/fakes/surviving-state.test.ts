@@ -27,7 +27,7 @@ test.for<[string, (db: Client) => unknown]>([
 })
 
 test.for<[string, (db: Client) => unknown, string[]]>([
-  ['is overwritten gets a warning', (db) => db.put('a'), ['surviving-state:db']],
+  ['is overwritten is reported', (db) => db.put('a'), ['surviving-state:db']],
   ['the test removes first gets none', (db) => db.remove('a').then(() => db.claim('a')), []],
 ])('state that %s', async ([, use, expected]) => {
   const connect = shareRows()

@@ -13,7 +13,8 @@ afterAll(() => log('afterAll'))
 async function record(name, options, body) {
   const pace = createPacer(name)
   let localRuns = 0
-  const result = await simulated(options, (sim) => {
+  const diagnostics = { 'hidden-failure:console.assert': 'warn' }
+  const result = await simulated({ diagnostics, ...options }, (sim) => {
     localRuns = pace()
     return body(sim)
   })

@@ -40,6 +40,12 @@ imported.describe.each([
         }
     }))
 
+  test('an expect without a matcher leaves the test undecided', () =>
+    expect(run(() => [expect(false)])).rejects.toThrow('[suspicious-code:expect/matcher]'))
+
+  test('an expect of a promise that is not awaited does too', () =>
+    expect(run(() => expect(Promise.resolve(0)).toBeTruthy())).rejects.toThrow('Add await'))
+
   test('an assertion that is not awaited fails the run', () =>
     expect(
       run((sim) => sim.node('a', () => [expect(sim.sleep(50)).resolves.toBe(1)])),
