@@ -109,7 +109,14 @@ export function simulateVariants(
       Boolean(options.holds?.length),
     )
     try {
-      const inline = new InlineScenario({ ...options, body, getParts, discoveries, hooks, testFiles })
+      const inline = new InlineScenario({
+        ...options,
+        body,
+        getParts,
+        discoveries,
+        hooks,
+        testFiles,
+      })
       const campaign = new InlineCampaign(inline, files, options, coverage, outerProperty)
       return yield* jobChannel
         ? serveRuns(jobChannel, campaign.earlyRuns)

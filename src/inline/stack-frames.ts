@@ -1,7 +1,12 @@
 // Finds the user's own frames in stack traces.
 
 import { reportedFiles } from '../programs/describe/call-sites.ts'
-import { deepStackLimit, findUserFrames, parseFrames, toFramePath } from '../simulator/kernel/stack-frames.ts'
+import {
+  deepStackLimit,
+  findUserFrames,
+  parseFrames,
+  toFramePath,
+} from '../simulator/kernel/stack-frames.ts'
 
 /** For polling loops, in which a deep stack trace costs far more than an iteration. */
 const shallowStackLimit = 14

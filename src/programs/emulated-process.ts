@@ -29,7 +29,12 @@ import { programHooks } from './program-hooks.ts'
 import { ProgramFunction } from './realm/function-constructor.ts'
 import { SharedObjectPatches } from './realm/patches.ts'
 import { formatProgramStack, restoreRealPaths } from './realm/stacks.ts'
-import { describeThrown, isAssertionError, notePossibleExit, noteSwallowedError } from './swallowed-errors.ts'
+import {
+  describeThrown,
+  isAssertionError,
+  notePossibleExit,
+  noteSwallowedError,
+} from './swallowed-errors.ts'
 import { createCodedError } from './system-error.ts'
 
 /** How a process ended. Neither listeners nor a supervisor may handle a `refusal` or a `loop`. */

@@ -263,7 +263,8 @@ function cleanUpAfterExit(proc: EmulatedProcess): void {
   output.close()
   getPorts(proc).close()
   const isSupervised = launch.restartAfter !== undefined
-  const mayRestart = isSupervised && exitReason.by === 'error' && !isAssertionError(exitReason.error)
+  const mayRestart =
+    isSupervised && exitReason.by === 'error' && !isAssertionError(exitReason.error)
   if ('error' in exitReason && !mayRestart) throw exitReason.error
   if (exitReason.by === 'error') output.write(2, `${String(exitReason.error)}\n`)
   const code = exitReason.by === 'exit' ? exitReason.code : 1

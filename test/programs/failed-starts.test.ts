@@ -32,7 +32,12 @@ it.for([
 ])('a supervised program that always %s is named with its error', ([, code, error]) => {
   const warnings = listWarnings(code)
   expect(warnings).toEqual([
-    { code: 'failing-program', case: 'failed-starts', subject: 'ledger', message: expect.stringMatching(error) },
+    {
+      code: 'failing-program',
+      case: 'failed-starts',
+      subject: 'ledger',
+      message: expect.stringMatching(error),
+    },
   ])
   expect(warnings[0].message).toContain("'ledger'")
 })

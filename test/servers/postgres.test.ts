@@ -158,16 +158,19 @@ describe('a server', () => {
     }))
 
   it('shows each client the database under its own name, also with TLS', () =>
-    run(async () => {
-      const names = ['shop', 'postgres', 'My "db"']
-      const ssl = { rejectUnauthorized: false }
-      const clients = await Promise.all(
-        names.map((database) => connect({ host: 'db', database, ssl })),
-      )
-      const sql = 'select datname from pg_database where datname = current_database()'
-      for (const [index, client] of clients.entries())
-        expect((await client.query(sql)).rows).toEqual([{ datname: names[index] }])
-    }))
+    run(
+      async () => {
+        const names = ['shop', 'postgres', 'My "db"']
+        const ssl = { rejectUnauthorized: false }
+        const clients = await Promise.all(
+          names.map((database) => connect({ host: 'db', database, ssl })),
+        )
+        const sql = 'select datname from pg_database where datname = current_database()'
+        for (const [index, client] of clients.entries())
+          expect((await client.query(sql)).rows).toEqual([{ datname: names[index] }])
+      },
+      { diagnostics: { 'not-simulated:database-names': 'off' } },
+    ))
 
   it('reports that two databases of applications share their tables', async () => {
     const openAll = (names) =>

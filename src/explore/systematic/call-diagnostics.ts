@@ -9,7 +9,8 @@ import { formatSite, getLayer, hasSucceeded, isFromClient } from './call-sites.t
 const namedCallsMax = 10
 
 /** A status of 4xx other than 404, in HTTP/1 and HTTP/2, and the codes of gRPC that stand for one. */
-const refusalPattern = /^HTTP\/1\.[01] 4(?!04)|\n:status: 4(?!04)|\ngrpc-status: (?:[36-9]|1[016])\s/
+const refusalPattern =
+  /^HTTP\/1\.[01] 4(?!04)|\n:status: 4(?!04)|\ngrpc-status: (?:[36-9]|1[016])\s/
 
 export function describeUntestedCalls(calls: readonly string[]): Diagnostic[] {
   if (calls.length === 0) return []

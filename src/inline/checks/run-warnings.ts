@@ -43,7 +43,7 @@ export function warnOfUnawaitedEnding(): void {
   emitDiagnostic({
     code: 'dropped-work',
     case: 'early-end',
-subject: 'sim.endFaults',
+    subject: 'sim.endFaults',
     message:
       'the test body returned before sim.endFaults() had finished, so its checks missed what the faults delayed. Add await.',
   })
@@ -60,7 +60,7 @@ function warnOfUncheckedMessage(
     emitDiagnostic({
       code: 'dropped-work',
       case: 'early-end',
-subject: 'last-message',
+      subject: 'last-message',
       message: `the test ended before its last message reached '${lastSend.to}' and was checked. Use sim.call, or wait.`,
     })
 }
@@ -71,8 +71,9 @@ export function warnOfUnmatchedExpect({ run }: Incarnation): void {
     emitDiagnostic({
       code: 'suspicious-code',
       case: 'empty-check',
-subject: 'expect/matcher',
-      message: 'expect() was called without a matcher, and so checked nothing. Call one, such as toBe(true).',
+      subject: 'expect/matcher',
+      message:
+        'expect() was called without a matcher, and so checked nothing. Call one, such as toBe(true).',
     })
 }
 
@@ -101,7 +102,7 @@ export function warnOfIgnoredResult(result: unknown): void {
     emitDiagnostic({
       code: 'ignored-input',
       case: 'ignored-code',
-subject: 'body-result',
+      subject: 'body-result',
       message: 'the test body returned false, which is ignored. Use expect.',
     })
 }
@@ -111,8 +112,9 @@ export function warnOfDoneCallback(body: { readonly length: number }, result: un
     emitDiagnostic({
       code: 'ignored-input',
       case: 'ignored-code',
-subject: 'done-callback',
-      message: 'the test body gets no done callback, so its run did not wait for one. Return a promise.',
+      subject: 'done-callback',
+      message:
+        'the test body gets no done callback, so its run did not wait for one. Return a promise.',
     })
 }
 
@@ -132,7 +134,7 @@ export function watchHandleFields<Handle extends object>(
         emitDiagnostic({
           code: 'suspicious-code',
           case: 'empty-check',
-subject: `handle/${key}`,
+          subject: `handle/${key}`,
           message: `a node's handle has no ${key}, so the test read undefined. Read value.${key}.`,
         })
       return Reflect.get(handle, key)
@@ -145,7 +147,7 @@ export function warnOfGenerator(task: unknown): void {
     emitDiagnostic({
       code: 'ignored-input',
       case: 'ignored-code',
-subject: 'generator',
+      subject: 'generator',
       message: 'a node or task is a generator, which is not run. Remove the *.',
     })
 }

@@ -21,7 +21,7 @@ export const skippedCleanupNote: Diagnostic = {
 const idleCommands: Diagnostic = {
   code: 'never-ran',
   case: 'idle-commands',
-subject: 'commands',
+  subject: 'commands',
   message:
     "no generated command ever ran. Pass the commands to fc.asyncModelRun, and make sure that some command's check accepts the initial model.",
 }
@@ -165,7 +165,7 @@ export class TestDiagnostics {
         found.add({
           code: 'suspicious-code',
           case: 'missing-value',
-subject: `${name}/value`,
+          subject: `${name}/value`,
           message: `the value of '${name}' is read, but always undefined. Its function must return one, and not await endless work.`,
         })
     for (const [index, isEvaluated] of this.evaluatedInvariants.entries())
@@ -173,7 +173,7 @@ subject: `${name}/value`,
         found.add({
           code: 'not-checked',
           case: 'unreached-check',
-subject: `invariant-${index + 1}`,
+          subject: `invariant-${index + 1}`,
           message: `sim.always #${index + 1} was not evaluated, because a table that it reads stayed locked until the end of every run. End the transaction that holds the lock.`,
         })
     // Beside other checks, the pass is true, and the assertion may be meant for a rare outcome.

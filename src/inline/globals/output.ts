@@ -48,7 +48,8 @@ const assert: VirtualFunction = (node, [isTrue, ...args]: unknown[]) => {
     code: 'hidden-failure',
     case: 'console-assert',
     subject: 'console.assert',
-    message: 'a console.assert failed, but it only prints, so its run went on unchecked. Use expect or node:assert.',
+    message:
+      'a console.assert failed, but it only prints, so its run went on unchecked. Use expect or node:assert.',
   })
 }
 

@@ -2,7 +2,6 @@
 // Jest creates its error before it knows the result, so the matchers are wrapped instead.
 
 import { types } from 'node:util'
-import { isThenable } from '../../simulator/node/step.ts'
 import {
   excuseRetriedExpect,
   expectErrors,
@@ -64,7 +63,7 @@ function callMatcher(
     const result = matcher.startsWith('toThrow')
       ? expectErrors(node, [] as never, call, undefined as never)
       : call()
-    return isThenable(result) ? trackAssertion(node, result.then(undefined, noteAndThrow)) : result
+    return types.isPromise(result) ? trackAssertion(node, result.catch(noteAndThrow)) : result
   } catch (error) {
     return noteAndThrow(error)
   }

@@ -1,10 +1,10 @@
 import { types } from 'node:util'
+import { isAssertionError } from '../../programs/swallowed-errors.ts'
 import { isThenable } from '../../simulator/node/step.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { FaultLog } from '../../simulator/simulation/faults/fault-log.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
-import { isAssertionError } from '../../programs/swallowed-errors.ts'
 import { type RunState, terminationName } from '../run/run-state.ts'
 import {
   checkSelectors,

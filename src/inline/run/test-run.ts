@@ -3,6 +3,7 @@
 // on it unchanged. Invariant: a promise of the API is settled only in an event of the node that
 // asked for it, so the code of a crashed or paused node is never resumed.
 
+import { isAssertionError } from '../../programs/swallowed-errors.ts'
 import { describeFault } from '../../simulator/faults/describe.ts'
 import { markEarlyTimers } from '../../simulator/faults/early-timers.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
@@ -21,7 +22,6 @@ import type {
 import type { ConditionMethod } from '../../simulator/simulation/properties/violation.ts'
 import { getNodeLocations } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { isAssertionError } from '../../programs/swallowed-errors.ts'
 import { failIfHidden } from '../checks/hidden-failures.ts'
 import {
   warnOfGenerator,

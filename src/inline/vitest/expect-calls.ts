@@ -52,5 +52,7 @@ export function observeExpectCalls(): void {
     },
     toThrow: expectErrors,
     toThrowError: expectErrors,
+    throw: expectErrors,
+    throws: expectErrors,
   })
 }

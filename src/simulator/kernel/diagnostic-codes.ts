@@ -250,52 +250,57 @@ export const diagnosticCases = {
   'failed-baseline': {
     code: 'not-exercised',
     level: 'error',
-    meaning: "No call succeeded in the run without faults, and no service refused one, as with a status of 4xx other than 404.",
+    meaning:
+      'No call succeeded in the run without faults, and no service refused one, as with a status of 4xx other than 404.',
   },
   'failed-starts': {
     code: 'failing-program',
     level: 'error',
-    meaning: "The test is more than one named seed, a replay or a shard.",
+    meaning: 'The test is more than one named seed, a replay or a shard.',
   },
   'unreached-check': {
     code: 'not-checked',
     level: 'error',
-    meaning: "No run of an inline test reached any of its checks, or could evaluate one of its invariants.",
+    meaning:
+      'No run of an inline test reached any of its checks, or could evaluate one of its invariants.',
   },
   'idle-commands': {
     code: 'never-ran',
     level: 'error',
-    meaning: "No command of `fc.commands` ran.",
+    meaning: 'No command of `fc.commands` ran.',
   },
   'missing-value': {
     code: 'suspicious-code',
     level: 'error',
-    meaning: "An inline test reads the `value` of a node that has none in any run.",
+    meaning: 'An inline test reads the `value` of a node that has none in any run.',
   },
   'empty-check': {
     code: 'suspicious-code',
     level: 'error',
-    meaning: "An `expect` has no matcher or takes a promise for its result, or a check reads a field from a handle instead of its `value`.",
+    meaning:
+      'An `expect` has no matcher or takes a promise for its result, or a check reads a field from a handle instead of its `value`.',
   },
   'ignored-code': {
     code: 'ignored-input',
     level: 'error',
-    meaning: "The body of an inline test returns `false` or takes a `done` callback, or a node or task is a generator.",
+    meaning:
+      'The body of an inline test returns `false` or takes a `done` callback, or a node or task is a generator.',
   },
   'early-end': {
     code: 'dropped-work',
     level: 'error',
-    meaning: "The body did not await `sim.endFaults()`, or returned before an invariant could see its last message.",
+    meaning:
+      'The body did not await `sim.endFaults()`, or returned before an invariant could see its last message.',
   },
   'console-assert': {
     code: 'hidden-failure',
     level: 'error',
-    meaning: "A `console.assert` failed in an inline test.",
+    meaning: 'A `console.assert` failed in an inline test.',
   },
   'shared-tables': {
     code: 'not-simulated',
     level: 'error',
-    meaning: "Clients asked one PostgreSQL node for two databases, which share their tables.",
+    meaning: 'Clients asked one PostgreSQL node for two databases, which share their tables.',
   },
   'swept-bound': {
     code: 'hidden-failure',

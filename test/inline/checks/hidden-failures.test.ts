@@ -91,6 +91,7 @@ it('an assert of the code under test gets only a warning', async () => {
 it('ignores an assert that a task expects to throw, but not a hidden one beside it', async () => {
   const expectErrors = async () => {
     expect(() => assert.equal(1, 2)).toThrow()
+    expect(() => assert.equal(1, 2)).to.throw()
     assert.throws(() => assert.equal(1, 2))
     await expect(checks.assert()).rejects.toThrow()
     await assert.rejects(checks.assert)

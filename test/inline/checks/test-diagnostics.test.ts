@@ -32,10 +32,13 @@ describe.each([
 })
 
 test('in one named seed, the note about commands fails no strict test', () =>
-  simulated({ seed: 1, corpus: false, operations: createCommands(false), diagnostics: 'error' }, async (sim) => {
-    await fc.asyncModelRun(setup, sim.operations)
-    expect(sim.operations).toBeInstanceOf(Array)
-  }))
+  simulated(
+    { seed: 1, corpus: false, operations: createCommands(false), diagnostics: 'error' },
+    async (sim) => {
+      await fc.asyncModelRun(setup, sim.operations)
+      expect(sim.operations).toBeInstanceOf(Array)
+    },
+  ))
 
 test('operations that are no commands get no such note', () =>
   run({ operations: fc.array(fc.bigInt()) }, (sim) => expect(sim.operations).toBeDefined()))

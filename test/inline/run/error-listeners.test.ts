@@ -231,7 +231,7 @@ describe.each(['an inline node', 'a program'])(
       async (listener) => {
         await runListener(listener)
         const strict = runListener(listener, { diagnostics: { 'swallowed-error': 'error' } })
-        await expect(strict).rejects.toThrow('planted [swallowed-error:worker]')
+        await expect(strict).rejects.toThrow(/planted.*\[swallowed-error:worker\]/)
       },
     )
 
