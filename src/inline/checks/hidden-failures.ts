@@ -69,7 +69,7 @@ export function excuseRetriedExpect({ run, name, eventCount, instance }: Incarna
   for (const [error, failure] of run.failedAssertions) {
     const hasWaited = failure.eventCount < eventCount || isInCondition()
     if (failure.isExcused || failure.node !== name || !hasWaited) continue
-    line ??= findLine(captureStack(true))
+    line ??= findLine(captureStack())
     failure.isExcused = line !== undefined && line === findLine(error)
   }
 }
