@@ -73,8 +73,7 @@ function runLightcone(
   return {
     bug,
     failedAt: records.find(({ type }) => type === 'failure')?.seed.toString() ?? null,
-    // `games` is the JSON key for guided runs.
-    guidedRuns: report.games,
+    guidedRuns: report.guidedRuns,
     cpuSeconds: Number(/^CPU time: (\d+)$/m.exec(stderr)?.[1]) / 1e6,
   }
 }

@@ -55,7 +55,12 @@ describe.each(releases)('the shard files of %s', (release) => {
     const merge = (...args: string[]) => command.run(['merge', 'part-1.jsonl', ...args])
     const { code, out } = await merge('part-2.jsonl', '--json', '--corpus', 'new')
     expect(code).toBe(1)
-    expect(parseLines(out)).toMatchObject(parseLines(read('merged.jsonl', '522248f')))
+    const printed = read('merged.jsonl', '522248f')
+      .replaceAll('"asDeclared":true', '"verdict":"passed"')
+      .replaceAll('"asDeclared":false', '"verdict":"failed"')
+      .replaceAll('"games":', '"guidedRuns":')
+      .replaceAll('"neverMet":', '"coverageGaps":')
+    expect(parseLines(out)).toMatchObject(parseLines(printed))
     expect(existsSync(resolve(command.folder, 'new'))).toBe(false)
     expect((await merge('part-2.jsonl', '--report', 'run.html')).code).toBe(64)
     command.write(

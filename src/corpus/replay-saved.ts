@@ -56,7 +56,7 @@ export interface SavedOutcome {
   /** Set if no handler throws, but the failure is that of an `assert` function. */
   readonly needsTest?: true
   /** True if the scenario expects this property to be violated. */
-  readonly declared: boolean
+  readonly isExpected: boolean
 }
 
 export const assertionNote = 'failed an assert function of check(), which only its test evaluates'
@@ -237,7 +237,7 @@ export function replaySaved(
   const { property, scenario: name } = failure
   const common = { path, scenario: name, property }
   const fits = fitsScenario(scenario, failure)
-  const declared = fits && isExpectedIn(scenario, failure.plan, property)
+  const isExpected = fits && isExpectedIn(scenario, failure.plan, property)
   try {
     const { result, note, stale, skipped } = checkSavedFailure(scenario, failure, search, options)
     const { outcome, run } = result
@@ -255,12 +255,12 @@ export function replaySaved(
       ...(stale !== undefined && { stale }),
       ...(skipped !== undefined && { skipped }),
       ...(failure.failsAssertion && outcome === 'passes' && { needsTest: true }),
-      declared,
+      isExpected,
     }
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
     const outcome = fits ? 'undecided' : 'unfit'
-    return { ...common, outcome, message: error.message, declared }
+    return { ...common, outcome, message: error.message, isExpected }
   }
 }
 
@@ -270,7 +270,7 @@ export function createInconclusiveOutcome(
   outcome: 'unfit' | 'undecided',
   { message }: UsageError,
 ): SavedOutcome {
-  return { path, scenario, property, outcome, message, declared: false }
+  return { path, scenario, property, outcome, message, isExpected: false }
 }
 
 export function isInconclusive({ outcome }: SavedOutcome): boolean {
@@ -283,10 +283,10 @@ export function isStillFailing({ outcome }: Pick<SavedOutcome, 'outcome'>): bool
 
 /** Returns true if a violation that the scenario does not expect still occurs. */
 export function isUnexpectedFailure(saved: SavedOutcome): boolean {
-  return isStillFailing(saved) && !saved.declared
+  return isStillFailing(saved) && !saved.isExpected
 }
 
 /** Returns true if a fixed failure passes, or an expected violation still occurs. */
 export function hasExpectedOutcome(saved: SavedOutcome): boolean {
-  return !isInconclusive(saved) && (saved.outcome === 'passes') !== saved.declared
+  return !isInconclusive(saved) && (saved.outcome === 'passes') !== saved.isExpected
 }

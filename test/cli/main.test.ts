@@ -119,7 +119,7 @@ describe('lightcone run', () => {
       seeds: 2,
       passed: 0,
       failed: 2,
-      asDeclared: false,
+      verdict: 'failed',
       faults: {},
     })
     expect(failures).toEqual(

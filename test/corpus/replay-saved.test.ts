@@ -32,14 +32,14 @@ describe('a saved failure', () => {
       path: saved.path,
       property,
       outcome: 'reproduced',
-      declared: true,
+      isExpected: true,
     })
     expect(hasExpectedOutcome(outcome)).toBe(true)
   })
 
   it('of a required property has the expected outcome once it passes', { tags: 'slow' }, () => {
     const failing = replaySaved(held, saved)
-    expect(failing).toMatchObject({ outcome: 'reproduced', declared: false })
+    expect(failing).toMatchObject({ outcome: 'reproduced', isExpected: false })
     expect(failing.message).toMatch(/lead in term/)
     expect(hasExpectedOutcome(failing)).toBe(false)
     const mended = { ...saved, failure: { ...failure, plan: { ...plan, faults: [] } } }

@@ -31,7 +31,7 @@ test('a continuous run reaches the faults beyond its first budget', async () => 
   const text = manyEvents(500, 377).replace('!isBroken)', '{ while (isBroken); return true })')
   command.write('scenarios/long.ts', text)
   const { out } = await cli('run long --for 1h --stall 2s --jobs 1 --ledger long.jsonl --json')
-  expect(parseLines(out)[0]).toMatchObject({ seeds: 100, trouble: { seed: 'systematic 1' } })
+  expect(parseLines(out)[0]).toMatchObject({ seeds: 100, error: { seed: 'systematic 1' } })
   const [{ faultQueue }] = parseLines(`${command.read('long.jsonl')}`)
   expect(faultQueue.tried).toBeGreaterThan(375)
 })

@@ -74,11 +74,11 @@ describe('the command line', { tags: 'slow' }, () => {
       expect(summary, hint).toMatchObject({
         seeds: batch.seeds,
         passed: batch.passed,
-        asDeclared: batch.failed === 0,
+        verdict: batch.failed === 0 ? 'passed' : 'failed',
       })
       // Threads finish the batch of a failing search, whereas a test stops within it.
       if (batch.failed === 0)
-        expect(summary, hint).toMatchObject({ games: batch.games, hash: batch.hash })
+        expect(summary, hint).toMatchObject({ guidedRuns: batch.games, hash: batch.hash })
       else expect(code, hint).toBe(exitCodes.violated)
       for (const { type, seed, hash, property } of listLines(version))
         if (type === 'failure' && seeds.includes(seed))

@@ -178,7 +178,7 @@ function parseSweepParameters(
 /** Describes a failure at one point of the sweep, whose metrics then come from a broken system. */
 function describeFailure({ file, runError, batch }: ScenarioOutcome): string[] {
   const where = `With ${formatParameters(file.parameters!)}`
-  if (runError !== null) return [`${where}, ${formatRunName(runError.seed)}: ${runError.sentence}`]
+  if (runError !== null) return [`${where}, ${formatRunName(runError.seed)}: ${runError.message}`]
   const [failure] = batch.failures
   if (failure === undefined) return []
   return [

@@ -176,14 +176,14 @@ function formatSavedReport(
   ]
 }
 
-/** `unfit` means that the failure cannot be replayed; `declared`, that the scenario expects it. */
+/** `unfit` means that the failure cannot be replayed. */
 function formatUnexpectedOutcome({
   path,
   property,
   outcome,
   message,
   note,
-  declared,
+  isExpected,
 }: SavedOutcome): string[] {
   if (outcome === 'undecided') return [`${formatMark('undecided')} ${path}: ${message}`]
   if (outcome === 'unfit')
@@ -191,7 +191,7 @@ function formatUnexpectedOutcome({
       `${formatMark('undecided')} ${path} cannot be replayed: ${message}`,
       `  ${formatCommand('corpus', 'prune')}`,
     ]
-  if (declared)
+  if (isExpected)
     return [`${formatMark('failed')} ${path}: '${property}' holds, but is expected to be violated`]
   return [
     `${formatMark('failed')} ${path}: '${property}' still does not hold`,

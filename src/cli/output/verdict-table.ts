@@ -96,8 +96,8 @@ function formatFolderResult(row: readonly ScenarioOutcome[]): string {
 export function formatResult(outcome: DecidedOutcome): string {
   const { scenario, batch, runError, decision } = outcome
   if (runError?.type === 'difference')
-    return `${formatRunName(runError.seed)} is nondeterministic: ${runError.sentence}`
-  if (runError !== null) return `${formatRunName(runError.seed)}: ${runError.sentence}`
+    return `${formatRunName(runError.seed)} is nondeterministic: ${runError.message}`
+  if (runError !== null) return `${formatRunName(runError.seed)}: ${runError.message}`
   const parts = new Set(decision.reasons.map((reason) => formatReason(reason, outcome)))
   if (parts.size > 0) return [...parts].join('; ')
   const verdict = evaluateBatch(scenario, batch)

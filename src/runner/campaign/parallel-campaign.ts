@@ -93,8 +93,7 @@ interface RunErrorReport {
   readonly type: RunError['type']
   /** A seed number, or a guided run label such as `game 3`. */
   readonly seed: number | string
-  /** The error message. */
-  readonly sentence: string
+  readonly message: string
 }
 
 /** The result of running one scenario. */
@@ -443,14 +442,14 @@ async function describeRunError(
 ): Promise<RunErrorReport> {
   const { type } = runError
   const seed = getSeedLabel(runError)
-  if (type === 'stuck') return { type, seed, sentence: runError.sentence }
-  if (runsNothing) return { type, seed, sentence: 'two runs of it differed.' }
-  const sentence = await runInWorker<DifferenceTask, never, string>(
+  if (type === 'stuck') return { type, seed, message: runError.sentence }
+  if (runsNothing) return { type, seed, message: 'two runs of it differed.' }
+  const message = await runInWorker<DifferenceTask, never, string>(
     'determinism-worker',
     { file, plan: runError.plan },
     { stall, nodes: Object.keys(scenario.nodes) },
   )
-  return { type, seed, sentence }
+  return { type, seed, message }
 }
 
 /** Returns what is left of a range without some of its runs, given in ascending order. */

@@ -97,7 +97,7 @@ test('threads and shards give the same results', { tags: 'slow' }, async () => {
 
 test('a cache that a systematic run fills is nondeterminism', { tags: 'slow' }, async () => {
   const { out } = await cli('run cached --check-determinism --jobs 1 --json')
-  expect(parseLines(out)[0].trouble).toMatchObject({ type: 'difference', seed: 'systematic 1' })
+  expect(parseLines(out)[0].error).toMatchObject({ type: 'difference', seed: 'systematic 1' })
 })
 
 test('a continuous run logs a systematic run that hangs', { tags: 'slow' }, async () => {

@@ -63,7 +63,7 @@ describe('lightcone run --strategy', () => {
     const outs = await Promise.all(
       ['1', '3'].map(async (jobs) => (await run('lamps', '--seeds', '20', '--jobs', jobs)).out),
     )
-    expect(outs[0]).toMatch(/"seeds":20,.*"games":[1-9]/)
+    expect(outs[0]).toMatch(/"seeds":20,.*"guidedRuns":[1-9]/)
     expect(new Set(outs).size).toBe(1)
   })
 
@@ -84,8 +84,8 @@ describe('lightcone run --strategy', () => {
       run('lamps/blink', '--seeds', '20', '--strategy', 'random'),
       run('lamps/blink', '--seeds', '20'),
     ])
-    expect(random.out).toContain('"games":0')
-    expect(guided.out.replace(/"games":\d+/, '"games":0')).toBe(random.out)
+    expect(random.out).toContain('"guidedRuns":0')
+    expect(guided.out.replace(/"guidedRuns":\d+/, '"guidedRuns":0')).toBe(random.out)
   })
 
   it('saves a failure found by a guided run and replays it', { tags: 'slow' }, async () => {
@@ -119,10 +119,10 @@ describe('lightcone run --until-quiet', () => {
       ),
     )
     expect(outs[1]).toBe(outs[0])
-    const { seeds, probabilityOfNew, asDeclared } = JSON.parse(outs[0]!)
+    const { seeds, probabilityOfNew, verdict } = JSON.parse(outs[0]!)
     expect(seeds).toBeLessThan(5_000)
     expect(probabilityOfNew).toBeLessThanOrEqual(0.05)
-    expect(asDeclared).toBe(true)
+    expect(verdict).toBe('passed')
   })
 
   it('reports the probability of new coverage', { tags: 'slow' }, async () => {

@@ -66,7 +66,7 @@ describe('a run that did not finish is never green', () => {
     const { code, out } = await run('--seed', passing)
     expect(out).toMatch(/^✗ rare +1 seed +1 saved failure does not pass\n\nScenarios: 1 failed/m)
     expect(code).toBe(1)
-    expect((await run('--seed', passing, '--json')).out).toContain('"asDeclared":false')
+    expect((await run('--seed', passing, '--json')).out).toContain('"verdict":"failed"')
   })
 
   it('with a message storm', { tags: 'slow' }, async () => {

@@ -7,21 +7,21 @@ import {
   searchKinds,
   searchTraits,
 } from '../../../explore/run-kinds.ts'
+import { mapValues } from '../../../simulator/data/collections.ts'
 import { writeJsonLine } from '../../output/console.ts'
 import { summarizeMetrics } from '../../output/metrics-report.ts'
 import type { DecidedOutcome } from '../../output/verdict-table.ts'
 
-/**
- * Prints one JSON line for the scenario and one for each failing seed. In the output, `games`
- * counts guided runs, `neverMet` lists missed fault coverage points, `judgements` holds
- * the results of statistical properties, and `situations` counts abstract states.
- */
+/** Prints one JSON line for the scenario and one for each failing seed. */
 export function printJson(outcome: DecidedOutcome): void {
   const { file, scenario, batch, runError, novelty, decision } = outcome
   const { seeds, passed, failed, undecided, events, games, hash, faults, properties } = batch
   const { notExercised, neverMet, judgements } = evaluateBatch(scenario, batch)
-  // The JSON's name for "passed": the results match what the scenario declares.
-  const asDeclared = decision.verdict === 'passed'
+  const statisticalProperties = mapValues(judgements, ({ answer, estimate, sentence }) => ({
+    verdict: answer,
+    estimate,
+    message: sentence,
+  }))
   const measures = summarizeMetrics(batch)
   writeJsonLine({
     type: 'scenario',
@@ -30,25 +30,25 @@ export function printJson(outcome: DecidedOutcome): void {
     passed,
     failed,
     undecided,
-    asDeclared,
+    verdict: decision.verdict,
     events,
-    games,
+    guidedRuns: games,
     ...countSearchRuns(batch),
     hash,
     faults,
     properties,
     notExercised,
-    neverMet,
+    coverageGaps: neverMet,
     ...(batch.callCoverage && { callCoverage: batch.callCoverage }),
     diagnostics: decision.diagnostics,
     ...(Object.keys(measures).length > 0 && { measures }),
-    ...(Object.keys(judgements).length > 0 && { judgements }),
+    ...(Object.keys(statisticalProperties).length > 0 && { statisticalProperties }),
     // `novelty` estimates how likely another seed is to add coverage.
     ...(novelty && {
       situations: novelty.stateCount,
       probabilityOfNew: novelty.nextRunProbability,
     }),
-    ...(runError && { trouble: runError }),
+    ...(runError && { error: runError }),
   })
   for (const { seed, property, node, at, message, hash: trace } of batch.failures)
     writeJsonLine({
@@ -67,7 +67,10 @@ export function printJson(outcome: DecidedOutcome): void {
 function countSearchRuns(batch: Batch): SearchCounts {
   return Object.fromEntries(
     searchKinds
-      .filter((kind) => !kindsBeforeSeeds.includes(kind) && countRuns(batch, kind) > 0)
+      .filter(
+        (kind) =>
+          kind !== 'guided' && !kindsBeforeSeeds.includes(kind) && countRuns(batch, kind) > 0,
+      )
       .map((kind) => [searchTraits[kind].counters.runs, countRuns(batch, kind)]),
   )
 }

@@ -83,7 +83,7 @@ export const runShard: RunMode = async (
     failed += batch.failed
     if (runError !== null)
       session.printReport(
-        `✗ ${loaded.file.name}, ${formatRunName(runError.seed)}: ${runError.sentence}`,
+        `✗ ${loaded.file.name}, ${formatRunName(runError.seed)}: ${runError.message}`,
       )
     if (runError?.type === 'difference') code = exitCodes.nondeterministic
     else if (code === exitCodes.ok && (runError !== null || failed > 0)) code = exitCodes.violated

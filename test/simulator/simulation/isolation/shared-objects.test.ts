@@ -179,7 +179,7 @@ export default scenario({ title: 'Sync', nodes: cluster(2, replica()), until: 10
   )
   const run = (jobs) => command.run(['run', 'sync.js', '--seeds', '60', '--json', '--jobs', jobs])
   const { code, out } = await run('1')
-  expect([code, JSON.parse(out).trouble.sentence]).toEqual([
+  expect([code, JSON.parse(out).error.message]).toEqual([
     1,
     expect.stringContaining('share no memory'),
   ])
