@@ -2,10 +2,8 @@
 // therefore keep the original plan too. That is usually too long for a token, but its seed is not.
 
 import { equal } from '../../simulator/data/equal.ts'
-import { restoreDrawnFaults } from '../../simulator/faults/early-timers.ts'
 import { hashText } from '../../simulator/kernel/text-hash.ts'
-import { isJitterSeed } from '../../simulator/simulation/scenario/jitter.ts'
-import { type Plan, redrawPlan } from '../../simulator/simulation/scenario/plan.ts'
+import { restoreDrawnPlan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { FailureRecord } from './failure-record.ts'
 import { encodeToken } from './token.ts'
@@ -19,7 +17,7 @@ export function encodeTokenWithOriginal(
   const { original } = failure
   if (original === undefined) return encodeToken(failure)
   // The token has only the shrunk plan's parameters.
-  if (equal(original, redrawPlan(scenario, { ...failure.plan, seed: original.seed })))
+  if (equal(original, restoreDrawnPlan(scenario, { ...failure.plan, seed: original.seed })))
     return encodeToken({ ...failure, shrunkFrom: original.seed })
   const token = encodeToken({ ...failure, shrunkFrom: original })
   return token.length <= lengthMax ? token : encodeToken({ ...failure, isShrunk: true })
@@ -32,14 +30,9 @@ export function expandToken(
 ): FailureRecord {
   const original =
     typeof shrunkFrom === 'string'
-      ? restoreOriginal(scenario, shrunkFrom, failure.plan)
+      ? restoreDrawnPlan(scenario, { ...failure.plan, seed: shrunkFrom })
       : shrunkFrom
   return { ...failure, fromToken: identifyToken(failure), ...(original && { original }) }
-}
-
-function restoreOriginal(scenario: Scenario, seed: string, shrunk: Plan): Plan {
-  const plan = redrawPlan(scenario, { ...shrunk, seed })
-  return { ...plan, faults: restoreDrawnFaults(plan.faults, shrunk.faults, isJitterSeed(seed)) }
 }
 
 function identifyToken(failure: FailureRecord): string {
