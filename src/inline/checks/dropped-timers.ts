@@ -1,9 +1,11 @@
 // The end of a run and a crash drop pending timers. A module that keeps one queue for the whole
 // process, as promise libraries and loaders do, then believes for ever that its callback is
 // scheduled. So dropped immediates are run once their run is over and can no longer be affected.
-// Other timers are run only to find out whether a hang has this cause.
+// So are the timeouts that keep no process alive, with which modules clear a cached value, such as
+// the time. Other timers are run only to find out whether a hang has this cause.
 
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import { takeUnrefTimeouts } from '../globals/timers.ts'
 import type { Incarnation } from '../run/incarnation.ts'
 import { cancelLeakedTimers, runAsOwner } from '../run/ownership.ts'
 import type { TestRun } from '../run/test-run.ts'
@@ -16,12 +18,19 @@ const recentRunsMax = 4
 
 const recentRuns: (readonly Incarnation[])[] = []
 
-function runDroppedTimers(node: Incarnation, name: string): void {
+type TimerSelection = (node: Incarnation) => Iterable<() => void>
+
+const takeImmediates: TimerSelection = (node) => node.takeTimers('setImmediate')
+const takeTimeouts: TimerSelection = (node) => node.takeTimers('setTimeout')
+
+function runDroppedTimers(node: Incarnation, ...selections: TimerSelection[]): void {
   const { run } = node
   const { isOver } = run
+  const lineCount = run.output?.length ?? 0
   run.isOver = true
   for (let round = 0; round < roundsMax; round++)
-    for (const callback of node.takeTimers(name)) runAsOwner(node, callback)
+    for (const take of selections) for (const callback of take(node)) runAsOwner(node, callback)
+  run.output?.splice(lineCount)
   run.isOver = isOver
 }
 
@@ -29,7 +38,7 @@ function runDroppedTimers(node: Incarnation, name: string): void {
 export function releaseRun({ state: run, allIncarnations }: TestRun): void {
   if (run.isOver) return
   run.isOver = true
-  for (const node of allIncarnations) runDroppedTimers(node, 'setImmediate')
+  for (const node of allIncarnations) runDroppedTimers(node, takeImmediates, takeUnrefTimeouts)
   for (const cleanup of run.cleanups.splice(0)) cleanup()
   cancelLeakedTimers()
   if (recentRuns.push(allIncarnations) > recentRunsMax) recentRuns.shift()
@@ -38,8 +47,8 @@ export function releaseRun({ state: run, allIncarnations }: TestRun): void {
 /** Refuses a run that hangs because its code waits for a dropped timer of other code. */
 export function refuseSharedQueue({ state: run, allIncarnations }: TestRun): void {
   const { foreignResumeCount } = run
-  for (const node of recentRuns.flat()) runDroppedTimers(node, 'setTimeout')
-  for (const node of allIncarnations) if (!node.isAlive) runDroppedTimers(node, 'setImmediate')
+  for (const node of recentRuns.flat()) runDroppedTimers(node, takeTimeouts)
+  for (const node of allIncarnations) if (!node.isAlive) runDroppedTimers(node, takeImmediates)
   if (run.foreignResumeCount > foreignResumeCount)
     run.refuse(
       new UsageError(

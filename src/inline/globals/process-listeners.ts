@@ -53,6 +53,8 @@ function failIfEndedByError(node: Incarnation): void {
 }
 
 const exitNode: VirtualFunction = (node, [code]: [unknown], callOriginal) => {
+  // A dropped timer that is called after its run may be one that forces an exit.
+  if (node.run.isOver) throw new Error('The process has ended.')
   if (!node.hasReceivedTermination || code) failIfEndedByError(node)
   if (!node.hasReceivedTermination && !node.run.isAwaitingExits) return callOriginal()
   exit(node)

@@ -28,6 +28,9 @@ const firstTimerId = 2 ** 40
 /** The timers that each node has converted to numeric ids. */
 const numberedTimers = new WeakMap<Incarnation, VirtualTimer[]>()
 
+/** The pending timeouts of each node that its code has set and then `unref`ed. */
+const unrefTimeouts = new WeakMap<Incarnation, Set<VirtualTimer>>()
+
 const iterationClocks = new WeakMap<Incarnation, IterationClock>()
 /** Only for the nodes that have had early timers. */
 const timerClocks = new WeakMap<Incarnation, TimerClock>()
@@ -74,6 +77,8 @@ class VirtualTimer {
   /** Whether it is counted in its node's `refCount`. */
   #isCounted = false
   #id = 0
+  /** Whether the node's code has set it with `setTimeout`, and not through a signal or a promise. */
+  #isOwnTimeout = false
 
   constructor(
     node: Incarnation,
@@ -91,6 +96,22 @@ class VirtualTimer {
     this.#userCallback = callback
     this.#callback = () => Reflect.apply(callback, this, args)
     this.refresh()
+  }
+
+  static setTimeout(node: Incarnation, [callback, delay, ...args]: unknown[]): VirtualTimer {
+    const timer = new VirtualTimer(node, 'setTimeout', callback, delay, args)
+    timer.#isOwnTimeout = true
+    return timer
+  }
+
+  static *takeUnrefTimeouts(node: Incarnation): Iterable<() => void> {
+    const pending = unrefTimeouts.get(node)
+    for (const timer of [...(pending ?? [])])
+      if (pending!.has(timer)) {
+        timer.#cancel!()
+        timer.#cancel = null
+        yield timer.#updateRefCount().#callback
+      }
   }
 
   static isImmediate(value: unknown): boolean {
@@ -160,6 +181,9 @@ class VirtualTimer {
     const change = Number(isCounted) - Number(this.#isCounted)
     this.#node[this.#kind === 'setInterval' ? 'intervalCount' : 'refCount'] += change
     this.#isCounted = isCounted
+    if (this.#isOwnTimeout && !this.#hasRef && this.#cancel !== null)
+      getOrCreate(unrefTimeouts, this.#node, () => new Set()).add(this)
+    else unrefTimeouts.get(this.#node)?.delete(this)
     return this
   }
 
@@ -174,6 +198,25 @@ class VirtualTimer {
   }
 }
 
+/** Removes the pending timeouts that a node's code has `unref`ed, and returns their callbacks. */
+export function takeUnrefTimeouts(node: Incarnation): Iterable<() => void> {
+  return VirtualTimer.takeUnrefTimeouts(node)
+}
+
+export interface InternalTimeout {
+  refresh(): unknown
+  close(): unknown
+}
+
+/** Sets a timeout of Node.js itself, which keeps no process alive and ends with its run. */
+export function setInternalTimeout(
+  node: Incarnation,
+  callback: () => void,
+  delayMs: number,
+): InternalTimeout {
+  return new VirtualTimer(node, 'setTimeout', callback, delayMs, []).unref()
+}
+
 const clear: VirtualFunction = (node, [timer]: unknown[], callOriginal) => {
   const isId = typeof timer === 'number' || typeof timer === 'string'
   const found = isId ? numberedTimers.get(node)?.[Number(timer) - firstTimerId] : timer
@@ -186,8 +229,7 @@ const clearUnlessImmediate: VirtualFunction = (node, args, callOriginal, self) =
 }
 
 const callbackTimers: Readonly<Record<string, VirtualFunction>> = {
-  setTimeout: (node, [callback, delay, ...args]: unknown[]) =>
-    new VirtualTimer(node, 'setTimeout', callback, delay, args),
+  setTimeout: VirtualTimer.setTimeout,
   setInterval: (node, [callback, delay, ...args]: unknown[]) =>
     new VirtualTimer(node, 'setInterval', callback, delay, args),
   setImmediate: (node, [callback, ...args]: unknown[]) =>

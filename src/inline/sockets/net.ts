@@ -18,6 +18,7 @@ import { connectSecurely, markSecure } from '../../programs/sockets/tls.ts'
 import { noteMissingServer } from '../../programs/sockets/unsimulated-databases.ts'
 import { createCodedError, createSocketError } from '../../programs/system-error.ts'
 import { ms } from '../../simulator/kernel/time.ts'
+import { setInternalTimeout } from '../globals/timers.ts'
 import { type VirtualFunction, wrap, wrapFunctions } from '../globals/wrappers.ts'
 import { realClientCheck } from '../real-sockets/real-client-check.ts'
 import { type Incarnation, importOrderAdvice } from '../run/incarnation.ts'
@@ -134,7 +135,7 @@ const setIdleTimeout: VirtualFunction = (
     node.describer?.markAsAnomaly()
   }
   idleTimers.get(socket)?.close()
-  if (delay > 0) idleTimers.set(socket, setTimeout(emitTimeout, delay).unref())
+  if (delay > 0) idleTimers.set(socket, setInternalTimeout(node, emitTimeout, delay))
   if (callback) socket[delay > 0 ? 'once' : 'off']('timeout', callback)
   return Object.assign(socket, { timeout: delay })
 }

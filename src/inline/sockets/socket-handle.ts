@@ -8,6 +8,7 @@ import type { Done } from '../../programs/sockets/socket.ts'
 import { createSocketError } from '../../programs/system-error.ts'
 import { seconds } from '../../simulator/kernel/time.ts'
 import { socketResourceType } from '../run/async-sources.ts'
+import type { InternalTimeout } from '../globals/timers.ts'
 import type { Incarnation } from '../run/incarnation.ts'
 import { getNamedType, type MessageNamer } from '../run/messages.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
@@ -21,7 +22,7 @@ type Chunk = { readonly chunk: string | Buffer; readonly encoding: BufferEncodin
 const upgradeHeader = /\r\nupgrade: *websocket/i
 
 /** The timers of `socket.setTimeout`. */
-export const idleTimers = new WeakMap<Socket, NodeJS.Timeout>()
+export const idleTimers = new WeakMap<Socket, InternalTimeout>()
 
 /**
  * Replaces the native handle of one of Node's own sockets by a simulated endpoint. Node.js calls

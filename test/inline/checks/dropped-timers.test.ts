@@ -1,6 +1,7 @@
-import { crash } from 'lightcone'
+import { connect, createServer } from 'node:net'
+import { crash, seconds } from 'lightcone'
 import { simulated } from 'lightcone/inline'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { runOnce } from '../run-once.ts'
 
 /** One queue for all nodes and runs, as promise libraries and loaders have. */
@@ -42,4 +43,67 @@ it('a failure that only follows from an earlier run is refused', { tags: 'slow' 
   let runCount = 0
   const test = simulated({ seeds: 5, corpus: false }, () => expect(++runCount).toBeLessThan(5))
   await expect(test).rejects.toThrow(/Seed 1 gave two different runs/)
+})
+
+/** The clock of async-cache-dedupe, which caches the time in its module for a second. */
+function createCachedClock(): () => number {
+  let cached: number | undefined
+  const clear = () => {
+    cached = undefined
+  }
+  return () => {
+    if (cached === undefined) setTimeout(clear, 1_000).unref()
+    cached ??= Math.floor(Date.now() / 1_000)
+    return cached
+  }
+}
+
+it.for([false, true])("a module's cached time ends with its run (sleeps: %s)", async (sleeps) => {
+  const now = createCachedClock()
+  await simulated({ seeds: 3, corpus: false }, async (sim) => {
+    if (sleeps) await sim.sleep(seconds(1))
+    const start = now()
+    await sim.sleep(seconds(10))
+    expect(now() - start).toBe(10)
+    if (sleeps) await sim.sleep(seconds(2))
+  })
+})
+
+it('other timeouts are not called after their run', async () => {
+  const called: string[] = []
+  await runOnce(async (sim) => {
+    sim.node('server', () => createServer().listen(80))
+    await sim.sleep(1)
+    setTimeout(() => called.push('plain'), 9_000)
+    clearTimeout(setTimeout(() => called.push('cleared'), 9_000).unref())
+    setTimeout(() => called.push('referenced again'), 9_000)
+      .unref()
+      .ref()
+    setInterval(() => called.push('interval'), 9_000).unref()
+    AbortSignal.timeout(9_000).addEventListener('abort', () => called.push('signal'))
+    connect(80, 'server').setTimeout(9_000, () => called.push('socket'))
+    await sim.sleep(seconds(1))
+    expect(called).toEqual([])
+  })
+  expect(called).toEqual([])
+})
+
+it('a watchdog that is called after its run neither prints, nor fails, nor exits', async () => {
+  const { exit } = process
+  const exits: unknown[] = []
+  const log = vi.spyOn(console, 'log')
+  process.exit = ((code: unknown) => exits.push(code)) as never
+  onTestFinished(() => {
+    process.exit = exit
+    log.mockRestore()
+  })
+  await runOnce(async (sim) => {
+    setTimeout(() => console.error('forced exit'), 9_000).unref()
+    setTimeout(() => process.exit(1), 9_000).unref()
+    setTimeout(() => expect.fail('too slow'), 9_000).unref()
+    await sim.sleep(1)
+    expect(exits).toEqual([])
+  })
+  expect(exits).toEqual([])
+  expect(String(log.mock.calls)).not.toContain('forced exit')
 })
