@@ -11,6 +11,7 @@ import { wrapHttp2 } from '../sockets/http2.ts'
 import { wrapNet } from '../sockets/net.ts'
 import { observeExpectCalls } from '../vitest/expect-calls.ts'
 import { wrapPolling } from '../vitest/polling.ts'
+import { refuseSnapshotFiles } from '../vitest/snapshots.ts'
 import { findVitestExports } from '../vitest/vitest-state.ts'
 import { wrapAssertions } from './assertions.ts'
 import { refuseBrowserApis } from './browser-apis.ts'
@@ -65,6 +66,7 @@ export function installGlobals(): void {
   wrapAssertions()
   wrapPolling()
   observeExpectCalls()
+  refuseSnapshotFiles()
   const vi = findVitestExports()?.vi
   if (vi !== undefined) trackSpies(vi)
   observeAssertionErrors()

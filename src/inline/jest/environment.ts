@@ -155,8 +155,6 @@ export default class LightconeEnvironment extends BaseEnvironment {
       nameCurrentCall: () => this.#nameCurrentCall(),
       listRunningTests: () => this.#runningTests.list(),
       wrapGlobals: () => wrapSandbox(sandbox),
-      countAssertions: () =>
-        Reflect.get(sandbox, Symbol.for('$$jest-matchers-object'))?.state.assertionCalls ?? 0,
     })
     watchTestFile(jestFile!)
   }

@@ -54,7 +54,6 @@ export interface JestFile extends TestFile {
   nameCurrentCall(): CallName | null
   /** Also wraps what has replaced a global since the last call, such as fake timers. */
   wrapGlobals(): void
-  countAssertions(): number
   listRunningTests(): RunningTest[]
 }
 

@@ -41,6 +41,7 @@ import { realClientCheck } from '../real-sockets/real-client-check.ts'
 import type { NodeHandle, Sim, SimNode } from '../sim-interface.ts'
 import { createRejection, createSimNode, reportMisuse } from '../sim-node.ts'
 import { type CapturedStack, captureStack } from '../stack-frames.ts'
+import { AssertionCount } from '../vitest/assertion-count.ts'
 import { countAssertions, takeFinishHooks } from '../vitest/vitest-state.ts'
 import { checkResult, guardCondition } from './conditions.ts'
 import { endFaults } from './fault-ending.ts'
@@ -80,6 +81,7 @@ export class TestRun {
   /** `null` in the run that only discovers which nodes the body declares. */
   readonly scenario: Scenario | null
   private readonly watchers = new Watchers()
+  private readonly assertions: AssertionCount
   private acceptsDeclarations = true
   private hasBodyReturned = false
   private isEndingFaults = false
@@ -96,6 +98,7 @@ export class TestRun {
     this.control = control
     this.scenario = scenario
     this.fakes = new FakeNodes(state, discoveries)
+    this.assertions = new AssertionCount(state, discoveries)
     state.isDiscovery = scenario === null
     control.onStateChange((isWithinEvent) => {
       if (!isWithinEvent) this.fakes.detectCrashes()
@@ -121,7 +124,7 @@ export class TestRun {
     const end = () => {
       this.state.isFinished = true
       this.fakes.finish()
-      if (checkHiddenFailures()) return
+      if (checkHiddenFailures() || !this.assertions.check()) return
       warnOfUnmatchedExpect(test)
       if (runsToEndTime) {
         this.watchers.watch(test, checkHiddenFailures)

@@ -28,6 +28,7 @@ export class PolledMatcher {
   private readonly message: string | undefined
   private failure: { readonly inputs: readonly unknown[]; readonly error: unknown } | null = null
   private canReuseError: boolean
+  private isCounted = false
 
   constructor(expect: Expect, call: MatcherCall, message: string | undefined) {
     this.expect = expect
@@ -40,6 +41,9 @@ export class PolledMatcher {
   match(value: unknown): unknown {
     const { path, args } = this.call
     const assertion = this.expect(value, this.message)
+    // As in vitest, a poll is one assertion for `expect.assertions`.
+    if (this.isCounted) this.expect.getState().assertionCalls--
+    this.isCounted = true
     const owner = path.slice(0, -1).reduce<object>((it, key) => Reflect.get(it, key), assertion)
     return Reflect.apply(Reflect.get(owner, path.at(-1)!), owner, args)
   }
@@ -48,10 +52,8 @@ export class PolledMatcher {
   matchOrReuseError(value: unknown): unknown {
     const inputs = this.canReuseError ? flattenPlainData([value, ...this.call.args]) : null
     const { failure } = this
-    if (inputs !== null && failure?.inputs.every((it, index) => Object.is(it, inputs[index]))) {
-      this.expect.getState().assertionCalls++
+    if (inputs !== null && failure?.inputs.every((it, index) => Object.is(it, inputs[index])))
       throw failure.error
-    }
     this.canReuseError = inputs !== null
     try {
       return this.match(value)

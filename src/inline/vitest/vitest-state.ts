@@ -134,6 +134,9 @@ export function findVitestExports(): VitestExports | undefined {
   return Reflect.get(globalThis, '__vitest_index__')
 }
 
+/** The global in which vitest and Jest keep their matchers. */
+const matchersKey = Symbol.for('$$jest-matchers-object')
+
 const callCounts = new WeakMap<Task, Map<string, number>>()
 
 /**
@@ -295,19 +298,40 @@ function isAwaitCheck(hook: object): boolean {
   )
 }
 
+/** What vitest and Jest record for an `expect` in the current test. */
+export interface ExpectState {
+  assertionCalls: number
+  readonly expectedAssertionsNumber?: number | null
+  /** Jest has the error for a wrong number, and vitest a function that creates it. */
+  readonly expectedAssertionsNumberError?: Error | null
+  readonly expectedAssertionsNumberErrorGen?: (() => Error) | null
+  readonly isExpectingAssertions?: boolean
+  readonly isExpectingAssertionsError?: Error | null
+  readonly snapshotState?: { readonly environment?: object }
+}
+
 export interface Expect {
   (value: unknown, message?: string): object
   /** Returns the state itself, not a copy. */
-  getState(): { assertionCalls: number; readonly expectedAssertionsNumber?: number | null }
+  getState(): ExpectState
   setState(state: object): void
 }
 
 /** Lists the global `expect`, and those that running tests have taken from their context. */
-export function listExpects(): Expect[] {
-  const locals = listCurrentTests().map(({ context }) =>
-    context?._local ? context.expect : undefined,
-  )
+export function listExpects(tests: readonly Task[] = listCurrentTests()): Expect[] {
+  const locals = tests.map(({ context }) => (context?._local ? context.expect : undefined))
   return [getExpect(), ...locals].filter((expect) => expect !== undefined)
+}
+
+/** Returns the state of vitest's or Jest's global `expect`. */
+export function getExpectState(): ExpectState | undefined {
+  return getExpect()?.getState() ?? Reflect.get(jestFile?.sandbox ?? {}, matchersKey)?.state
+}
+
+/** Lists the state of each `expect` that the current `simulated` call may use. */
+export function listExpectStatesInRun(): ExpectState[] {
+  const states = [getExpectState(), ...listExpects(testsInRun).map((expect) => expect.getState())]
+  return [...new Set(states)].filter((state) => state !== undefined)
 }
 
 /** Whether an error is that of a built-in matcher. */
@@ -317,7 +341,7 @@ export function isChaiError(error: unknown): boolean {
 
 /** Whether `expect.addEqualityTesters` may have been called. */
 export function mayHaveEqualityTesters(): boolean {
-  const registry = Reflect.get(globalThis, Symbol.for('$$jest-matchers-object'))
+  const registry = Reflect.get(globalThis, matchersKey)
   return registry?.customEqualityTesters?.length !== 0
 }
 
@@ -327,7 +351,7 @@ export function getPollDefaults(): PollDefaults {
 
 /** Counts the calls of vitest's or Jest's `expect` in the current test. */
 export function countAssertions(): number {
-  return getExpect()?.getState().assertionCalls ?? jestFile?.countAssertions() ?? 0
+  return getExpectState()?.assertionCalls ?? 0
 }
 
 /** Whether the current test has called `expect.assertions`. */

@@ -69,8 +69,10 @@ test('property', () =>
     { numRuns: 2 },
   ))
 
-test('counted assertions', () =>
-  simulated({ seeds: 3 }, () => {
+test('counted assertions', () => {
+  expect.assertions(1)
+  return simulated({ seeds: 3 }, () => {
     skipStartDelay()
-    expect.assertions(expect.getState().assertionCalls)
-  }))
+    expect(1).toBe(1)
+  })
+})

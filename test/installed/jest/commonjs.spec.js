@@ -134,3 +134,33 @@ test.each([
   const { violations } = simulate(scenario({ title: name, nodes, until: 1 }), { seed: 1 })
   expect(violations[0].message).toContain(`called ${name}`)
 })
+
+test.each([
+  ['toMatchSnapshot', () => expect(1).toMatchSnapshot()],
+  [
+    'toThrowErrorMatchingSnapshot',
+    () => expect(() => JSON.parse('')).toThrowErrorMatchingSnapshot(),
+  ],
+])('%s is refused in a run', (_, body) =>
+  expect(run(body)).rejects.toThrow(/used a snapshot file at commonjs\.spec\.js/),
+)
+
+test('an inline snapshot works in a run', () => run(() => expect(1 + 1).toMatchInlineSnapshot('2')))
+
+test('expect.assertions counts the assertions of each run', () =>
+  run(() => {
+    expect.assertions(1)
+    expect(1).toBe(1)
+  }))
+
+test('expect.assertions outside the body counts one run', async () => {
+  expect.assertions(2)
+  expect(await run(() => expect(1).toBe(1))).toHaveLength(2)
+})
+
+test.each([
+  ['assertions', () => expect.assertions(1)],
+  ['hasAssertions', () => expect.hasAssertions()],
+])('expect.%s fails a run without an assertion', (_, body) =>
+  expect(run(body)).rejects.toThrow('in this run, but got'),
+)
