@@ -1,5 +1,6 @@
 // The nodes that `sim.fake` declares in one run.
 
+import type { DiagnosticLevels } from '../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
 import { isThenable } from '../../simulator/node/step.ts'
@@ -32,13 +33,14 @@ export class FakeNodes {
   private readonly objects = new Map<string, object>()
   private readonly context: FakeContext
 
-  constructor(run: RunState, discoveries: FakeDiscoveries) {
+  constructor(run: RunState, discoveries: FakeDiscoveries, levels: DiagnosticLevels | undefined) {
     this.context = {
       run,
       discoveries,
       classes: new ClassObserver(run, discoveries),
       sharing: new SharingCheck(),
       usage: this.usage,
+      levels,
     }
   }
 

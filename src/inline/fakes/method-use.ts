@@ -1,3 +1,4 @@
+import type { DiagnosticLevels } from '../../simulator/kernel/diagnostics.ts'
 import type { RunState } from '../run/run-state.ts'
 import type { CapturedStack } from '../stack-frames.ts'
 import type { MemberPath } from './call-messages.ts'
@@ -16,6 +17,8 @@ export interface FakeContext {
   readonly classes: ClassObserver
   readonly sharing: SharingCheck
   readonly usage: FakeUsage
+  /** The test's option `diagnostics`. */
+  readonly levels: DiagnosticLevels | undefined
 }
 
 /** How a caller has obtained a part of the fake. */

@@ -26,7 +26,6 @@ import {
   isClassInstance,
   isHandle,
   isReference,
-  isRepositoryRead,
   type Method,
   mayBeRow,
   readField,
@@ -57,11 +56,10 @@ export class ValueTransfer {
   private readonly callbacks = new Map<Incarnation, WeakMap<object, Callback>>()
 
   constructor(fake: ConnectedFake, createProxy: ProxyFactory) {
-    const { run, classes, sharing, discoveries } = fake.context
     this.fake = fake
     this.createProxy = createProxy
-    this.shared = new SharedValues(fake.name, fake.root, run, classes, discoveries.uncheckedRows)
-    sharing.fakes.push(this.shared)
+    this.shared = new SharedValues(fake.name, fake.root, fake.context)
+    fake.context.sharing.fakes.push(this.shared)
   }
 
   /** Returns a value of the fake without copying it. */
@@ -84,8 +82,7 @@ export class ValueTransfer {
       return this.createProxy(value, { ...access, document: child })
     }
     if (readField(document.target, key!) === value) return document.readField(key!, value)
-    // A getter has exposed some of the document's state.
-    this.shared.watch(document.target, method, 'methods')
+    this.shared.noteExposedState(document.target, method)
     return value
   }
 
@@ -323,8 +320,7 @@ export class ValueTransfer {
     }
     const target = context.classes.isCopied(part) ? this.copyEntity(part, noteReturn) : part
     noteReturn(target)
-    if (route === 'reply')
-      this.shared.noteResult(target, isRepositoryRead(use.access.receiver, use.access.key))
+    if (route === 'reply') this.shared.noteResult(target)
     return this.view(target, {
       ...access,
       document: this.createDocument(target, use, false),

@@ -96,18 +96,8 @@ export function hasBehaviour(value: object): boolean {
 
 /** Whether its synchronous methods seem to act on the fake, as those of a message or a lock do. */
 export function isHandle(value: object): boolean {
-  const methods = listPrototypes(value).flatMap(listOwnMethods)
+  const methods = [value, ...listPrototypes(value)].flatMap(listOwnMethods)
   return methods.some(([name]) => ['ack', 'nack', 'release'].includes(name))
-}
-
-/** No run can show that a `save` is missing, so only names tell a row from a handle until then. */
-export function isRepositoryRead(
-  receiver: object | undefined,
-  key: PropertyKey | undefined,
-): boolean {
-  if (!receiver || !/^(?:find|get|load|read|fetch|list|by)/.test(String(key))) return false
-  const methods = [receiver, ...listPrototypes(receiver)].flatMap(listOwnMethods)
-  return methods.some(([name]) => /^(?:save|put|store|persist|update|upsert)/.test(name))
 }
 
 /** Whether it may be stored data, unlike a function, a query, a cursor or a stream. */

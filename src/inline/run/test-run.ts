@@ -97,7 +97,7 @@ export class TestRun {
     this.state = state
     this.control = control
     this.scenario = scenario
-    this.fakes = new FakeNodes(state, discoveries)
+    this.fakes = new FakeNodes(state, discoveries, scenario?.diagnostics)
     this.assertions = new AssertionCount(state, discoveries)
     state.isDiscovery = scenario === null
     control.onStateChange((isWithinEvent) => {

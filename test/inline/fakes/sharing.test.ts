@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events'
 import { races } from 'lightcone'
 import { type Sim, simulated } from 'lightcone/inline'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { catchFailure, listWarnings, runOnce } from '../run-once.ts'
 import { drops, retry, Store, search, sleep } from './stores.ts'
 import { ArrowCounter, AsyncCounter, Counter, PrivateCounter } from './value-kinds.ts'
@@ -92,13 +92,6 @@ test.for<[string, () => Row]>([
   ['an arrow function', () => new ArrowCounter()],
   ['an async method', () => new AsyncCounter()],
   ['a closure', createClosureCounter],
-  [
-    'a method release',
-    () =>
-      new (class extends PrivateCounter {
-        release() {}
-      })(),
-  ],
 ])('a seeded row with %s must be saved', async ([, create]) => {
   const forget = async (sim: Sim) => {
     const row = create()
@@ -115,19 +108,18 @@ test('an async method that changes a stored row gets a warning, and needs a save
   await expect(runOnce(editSeeded(create, false, ['increment']))).rejects.toThrow('delivered')
 })
 
-test.for([createClosureCounter, () => new AsyncMutator()])(
-  'a row that is passed back gets a warning, whatever the names of the methods (%#)',
-  async (create) => {
-    const body = async (sim: Sim) => {
-      const stored = create()
-      const db = sim.fake('db', { take: async () => stored, async give(_: Row) {} })
-      const row = await db.take()
-      await row.increment()
-      await db.give(row)
-    }
-    expect(await listWarnings(body)).toEqual(warning)
-  },
-)
+test('a row that is passed back gets a warning or is copied, whatever the names of the methods', async () => {
+  const passBack = (create: () => Row, storedCount: number) => async (sim: Sim) => {
+    const stored = create()
+    const db = sim.fake('db', { take: async () => stored, async give(_: Row) {} })
+    const row = await db.take()
+    await row.increment()
+    await db.give(row)
+    expect(stored.count).toBe(storedCount)
+  }
+  expect(await listWarnings(passBack(createClosureCounter, 1))).toEqual(warning)
+  expect(await listWarnings(passBack(() => new AsyncMutator(), 0))).toEqual([])
+})
 
 test.for([
   [AsyncMutator, 'expected 1 to be 2'],
@@ -243,8 +235,47 @@ test.for<[string, (sim: Sim) => unknown]>([
     },
   ],
   [
-    'the synchronous method of a handle',
-    async (sim) => (await readSeeded(sim, new AsyncCounter())).increment(),
+    'releasing a stored lock that is a plain object',
+    async (sim) => {
+      const stored = {
+        isHeld: true,
+        release() {
+          this.isHeld = false
+        },
+      }
+      const lock = await sim.fake('db', { find: async () => stored, async save() {} }).find()
+      lock.release()
+      expect(stored.isHeld).toBe(false)
+    },
+  ],
+  [
+    'ending a subscription that removes itself from a list',
+    async (sim) => {
+      const all = new Set<object>()
+      const subscribe = async () => {
+        const subscription = { end: (): boolean => all.delete(subscription) }
+        all.add(subscription)
+        return subscription
+      }
+      const subscription = await sim.fake('bus', { subscribe }).subscribe()
+      subscription.end()
+      expect(all.size).toBe(0)
+    },
+  ],
+  [
+    'cancelling a running method through a token from the fake',
+    async (sim) => {
+      const stored = new AsyncCounter()
+      const queue = sim.fake('queue', {
+        createToken: async () => stored,
+        async poll(token: Row) {
+          while (token.count === 0) await sleep(500)
+        },
+      })
+      const token = await queue.createToken()
+      setTimeout(() => token.increment(), 1_200)
+      await queue.poll(token)
+    },
   ],
   [
     'stopping a consumer that the fake drives',
@@ -471,6 +502,75 @@ test('the test may fill a table that the fake has returned', async () => {
   expect(await listWarnings(body)).toEqual([])
 })
 
+test('the test may fill such a table after its code has used it', async () => {
+  const body = async (sim: Sim) => {
+    const table = new Store()
+    const client = await readSeeded(sim, table)
+    await client.put('a', 1)
+    expect(client.peek('a')).toBe(1)
+    await table.put('a', 2)
+    expect(await client.get('a')).toBe(2)
+  }
+  expect(await listWarnings(body)).toEqual([])
+})
+
+const finishJob = (read: string, create: () => Row) => async (sim: Sim) => {
+  const stored = create()
+  const jobs = sim.fake('db', { [read]: async () => stored })
+  const job = await jobs[read]()
+  await job.increment()
+  expect(stored.count).toBe(1)
+}
+
+describe.for(['findNext', 'claimNext'])('a result of %s', (read) => {
+  test.for<[string, () => Row]>([
+    ['AsyncCounter', () => new AsyncCounter()],
+    ['ArrowCounter', () => new ArrowCounter()],
+    ['Object', createClosureCounter],
+  ])('that is an %s must be saved, unless the test declares a handle', async ([type, create]) => {
+    const body = finishJob(read, create)
+    const key = `shared-with-fake:db/${type}` as const
+    const { message } = await catchFailure(runOnce(body))
+    expect(message).toContain(undelivered)
+    expect(message).toContain(`{ '${key}': 'off' }`)
+    await runOnce(body, { diagnostics: { [key]: 'off' } })
+    await runOnce(body, { diagnostics: { 'shared-with-fake': 'off' } })
+    const other = runOnce(body, { diagnostics: { 'shared-with-fake:db/Lock': 'off' } })
+    await expect(other).rejects.toThrow(undelivered)
+  })
+
+  test('that its async method changes gets a warning', async () => {
+    expect(await listWarnings(finishJob(read, () => new AsyncMutator()))).toEqual(warning)
+  })
+})
+
+test.for<[string, (order: { lines: number[]; list(): { items: number[] } }) => unknown]>([
+  ['a getter', (order) => order.lines.push(1)],
+  ['the result of a method', (order) => order.list().items.push(1)],
+])("an unsaved change to a result's state through %s is refused", async ([, change]) => {
+  class Lines {
+    readonly items: number[] = []
+  }
+  const test = runOnce(async (sim) => {
+    const lines = new Lines()
+    const order = await readSeeded(sim, {
+      get lines() {
+        return lines.items
+      },
+      list: () => lines,
+      count: () => lines.items.length,
+    })
+    order.count()
+    change(order)
+  })
+  await expect(test).rejects.toThrow(undelivered)
+})
+
+function createAsyncList(): Row {
+  const items: number[] = []
+  return { count: 0, increment: async () => items.push(1) }
+}
+
 const forgetSave =
   (read: () => () => Row, wrap: <Fake extends object>(fake: Fake) => Fake) => async (sim: Sim) => {
     const getRow = read()
@@ -479,8 +579,8 @@ const forgetSave =
   }
 
 test.for<[string, () => Row, <Fake extends object>(fake: Fake) => Fake]>([
-  ['a closure, beside a write named add', createClosureCounter, (fake) => fake],
-  ['an async method, beside a write named add', () => new AsyncMutator(), (fake) => fake],
+  ['an async method that changes a list', createAsyncList, (fake) => fake],
+  ['an async method, behind a proxy', () => new AsyncMutator(), (fake) => new Proxy(fake, {})],
   ['a closure, behind a proxy', createClosureCounter, (fake) => new Proxy(fake, {})],
   ['private fields, behind a proxy', () => new PrivateCounter(), (fake) => new Proxy(fake, {})],
   [

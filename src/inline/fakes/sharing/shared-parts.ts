@@ -23,8 +23,12 @@ export interface Instance {
   isDeep: boolean
   /** Whether the service had it first. */
   isFromService: boolean
-  /** Whether it was read from a repository, which has a method to save it. */
+  /** Whether the service may hold objects that are nested in it, such as a getter's result. */
+  isOpen: boolean
+  /** Whether a call has returned it, and it is not known to be a handle. It then counts as a row. */
   wasLoaded: boolean
+  /** Whether one of its async methods has run. */
+  hasRunMethod: boolean
   /** Whether any call has returned it. */
   wasResult: boolean
   wasArgument: boolean
@@ -89,7 +93,9 @@ export function createInstance(value: object, method: string): Instance {
     isExposed: false,
     isDeep: false,
     isFromService: false,
+    isOpen: false,
     wasLoaded: false,
+    hasRunMethod: false,
     wasResult: false,
     wasArgument: false,
     wasReturned: false,

@@ -6,6 +6,7 @@
 import { types } from 'node:util'
 import { getOrCreate, increment } from '../../../simulator/data/collections.ts'
 import { classify, className, isObject } from '../../../simulator/data/kind.ts'
+import type { DiagnosticLevels } from '../../../simulator/kernel/diagnostics.ts'
 import type { UsageError } from '../../../simulator/kernel/errors.ts'
 import { findCurrentNode } from '../../run/incarnation.ts'
 import type { RunState } from '../../run/run-state.ts'
@@ -19,6 +20,7 @@ import {
   reachesAny,
   readPrivateFields,
 } from '../held-objects.ts'
+import type { FakeContext } from '../method-use.ts'
 import { PrivateFieldReader } from '../private-field-reader.ts'
 import {
   hasBehaviour,
@@ -38,7 +40,12 @@ import {
   needsCall,
   type Part,
 } from './shared-parts.ts'
-import { createSharingError, warnOfAsyncMethod, warnOfSharing } from './sharing-messages.ts'
+import {
+  createSharingError,
+  isWarningOff,
+  warnOfAsyncMethod,
+  warnOfSharing,
+} from './sharing-messages.ts'
 import type { UncheckedRows } from './unchecked-rows.ts'
 
 export type Side = 'service' | 'fake'
@@ -56,6 +63,7 @@ export class SharedValues {
   private readonly run: RunState
   private readonly classes: ClassObserver
   private readonly unchecked: UncheckedRows
+  private readonly levels: DiagnosticLevels | undefined
   private readonly instances = new Map<object, Instance>()
   private readonly parts = new Map<object, Part>()
   private readonly searchCounts = new Map<string, number>()
@@ -71,20 +79,17 @@ export class SharedValues {
   private readonly arrivals = new Set<Instance>()
   /** The objects of which the service has assigned a field through a proxy. */
   private readonly assigned = new WeakSet<object>()
+  /** Whether a synchronous method of a document has run since the last comparison. */
+  private hasRunMethod = false
   private reader: PrivateFieldReader | undefined
 
-  constructor(
-    name: string,
-    root: object,
-    run: RunState,
-    classes: ClassObserver,
-    unchecked: UncheckedRows,
-  ) {
+  constructor(name: string, root: object, { run, classes, discoveries, levels }: FakeContext) {
     this.name = name
     this.root = root
     this.run = run
     this.classes = classes
-    this.unchecked = unchecked
+    this.unchecked = discoveries.uncheckedRows
+    this.levels = levels
   }
 
   private has(value: object): boolean {
@@ -132,11 +137,17 @@ export class SharedValues {
     }
   }
 
-  /** Call it for a watched value in a reply. */
-  noteResult(value: object, isLoaded: boolean): void {
+  /** Call it for a watched value in a reply. No run can show that a handle needs no save. */
+  noteResult(value: object): void {
     const instance = this.instances.get(value)!
+    if (instance.wasResult) return
     instance.wasResult = true
-    instance.wasLoaded ||= isLoaded
+    instance.wasLoaded = !isHandle(value) && !isWarningOff(this.name, instance, this.levels)
+  }
+
+  /** Call it when a getter has given the service an object of a document. */
+  noteExposedState(value: object, method: string): void {
+    this.watch(value, method, 'methods').isOpen = true
   }
 
   /** Call it when a method starts, and call its result when that has ended. */
@@ -173,6 +184,7 @@ export class SharedValues {
 
   noteAssignment(value: object): void {
     this.assigned.add(value)
+    this.instances.get(value)!.isOpen = true
   }
 
   /** Notes that a call starts or ends at the fake. */
@@ -184,7 +196,10 @@ export class SharedValues {
     }
     const instance = receiver && this.instances.get(receiver)
     if (!instance) return
-    this.readStoredRow(instance)
+    // The search of the fake is slow, so a connection or a cursor gets it only once.
+    if (!instance.hasRunMethod || this.parts.get(instance.value)!.variables)
+      this.readStoredRow(instance)
+    instance.hasRunMethod = true
     this.compare('fake')
     instance.runningMethods += step
   }
@@ -192,12 +207,16 @@ export class SharedValues {
   /** Runs a synchronous method of a document, which may change the variables of its closure. */
   runMethod(receiver: object, execute: () => unknown): unknown {
     const instance = this.instances.get(receiver)!
-    if (!this.readStoredRow(instance)) return execute()
-    this.comparePart(this.parts.get(receiver)!, 'fake')
+    const isStored = this.readStoredRow(instance)
+    if (isStored) this.comparePart(this.parts.get(receiver)!, 'fake')
+    this.hasRunMethod = true
     try {
-      return execute()
+      const result = execute()
+      instance.isOpen ||= isObject(result) && !this.classes.isRemote(result)
+      return result
     } finally {
-      this.readStoredRow(instance)
+      this.hasRunMethod = true
+      if (isStored) this.readStoredRow(instance)
     }
   }
 
@@ -219,6 +238,7 @@ export class SharedValues {
   compare(side: Side): void {
     if (this.parts.size > 0) this.compareParts(side, false)
     if (this.arrivals.size > 0) this.arrivals.clear()
+    this.hasRunMethod = false
   }
 
   /** Call it when the run ends. It may refuse the run, or restart the test. */
@@ -275,13 +295,18 @@ export class SharedValues {
       this.noteChange(part, before)
     else if (owner.runningMethods > 0) {
       part.beforeMethod ??= before
-      if (this.parts.get(owner.value)!.variables !== null) warnOfAsyncMethod(this.name, owner)
+      if (this.parts.get(owner.value)!.variables === null) return
+      // A table or a client keeps the fake's data in such nested objects.
+      if (part.value === owner.value) warnOfAsyncMethod(this.name, owner)
+      else this.unchecked.noteNestedChange(this.name, owner)
     } else if (owner.isFromService && !this.arrivals.has(owner))
       this.classes.noteActive(owner.value)
   }
 
   private noteChange(part: Part, previous: Entries): void {
     const { value, owner, change } = part
+    // The test has then changed the fake's original, as when it fills a table.
+    if (owner.wasLoaded && !(owner.isExposed || owner.isOpen || this.hasRunMethod)) return
     const before = change?.before ?? previous
     const intent = change?.intent === 'sent' ? 'sent' : this.inferIntent(part, before)
     part.change = listChangedKeys(before, part.entries).length > 0 ? { before, intent } : null
@@ -335,10 +360,13 @@ export class SharedValues {
     const { value, owner } = part
     if (isBookkeeping(part, before)) return 'bookkeeping'
     if (this.assigned.has(value)) return 'edit'
-    if (owner.wasLoaded && (value === owner.value || this.parts.get(owner.value)!.variables))
-      return 'edit'
     // A running method may wait for the change, as for a token that cancels it.
-    if (!owner.isExposed || owner.runningCalls > 0) return 'unclear'
+    if (owner.runningCalls > 0) return 'unclear'
+    // A subscription removes itself from a list of the fake.
+    const isNested = value !== owner.value
+    if (isNested && !owner.isExposed && [...before.values()].includes(owner.value)) return 'unclear'
+    if (owner.wasLoaded && (!isNested || this.parts.get(owner.value)!.variables)) return 'edit'
+    if (!owner.isExposed) return 'unclear'
     if (!owner.isFromService && isHandle(owner.value)) return 'unclear'
     // Other handles are not stored, and change a table of the fake that is nested in them.
     const isRow = owner.wasArgument || value === owner.value || holdsAny(this.root, [owner.value])
@@ -412,7 +440,8 @@ export class SharedValues {
     return part
   }
 
-  private refuse({ owner }: Part, problem: string): UsageError {
-    return this.run.refuse(createSharingError(this.name, owner, problem))
+  private refuse({ value, owner }: Part, problem: string): UsageError {
+    const mayBeHandle = owner.wasLoaded && !owner.isExposed && !this.assigned.has(value)
+    return this.run.refuse(createSharingError(this.name, owner, problem, mayBeHandle))
   }
 }

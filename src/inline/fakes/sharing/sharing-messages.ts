@@ -1,5 +1,11 @@
 import { classify, className } from '../../../simulator/data/kind.ts'
-import { type Diagnostic, emitDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
+import {
+  applyLevels,
+  type Diagnostic,
+  type DiagnosticLevels,
+  emitDiagnostic,
+  getDiagnosticKey,
+} from '../../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import type { Instance } from './shared-parts.ts'
 
@@ -27,9 +33,28 @@ export function warnOfAsyncMethod(fake: string, subject: Subject): void {
   )
 }
 
-export function createSharingError(fake: string, subject: Subject, problem: string): UsageError {
+/** Whether the test has turned the warning off for an object, which declares it a handle. */
+export function isWarningOff(
+  fake: string,
+  subject: Subject,
+  levels: DiagnosticLevels | undefined,
+): boolean {
+  return applyLevels([createDiagnostic('shared-with-fake', fake, subject, '')], levels).length === 0
+}
+
+/** @param mayBeHandle Whether turning the warning off would accept the change. */
+export function createSharingError(
+  fake: string,
+  subject: Subject,
+  problem: string,
+  mayBeHandle: boolean,
+): UsageError {
+  const key = getDiagnosticKey(createDiagnostic('shared-with-fake', fake, subject, ''))
+  const alternative = mayBeHandle
+    ? ` If it is a handle that needs no save, such as a lock or a job, set diagnostics: { '${key}': 'off' }.`
+    : ''
   return new UsageError(
-    `Your code changed ${describe(fake, subject)}, and ${problem}. A real store would not have it, so this run proves nothing. Private fields or methods keep the object from being copied. ${advice}`,
+    `Your code changed ${describe(fake, subject)}, and ${problem}. A real store would not have it, so this run proves nothing. Private fields or methods keep the object from being copied. ${advice}${alternative}`,
   )
 }
 
@@ -39,7 +64,7 @@ export function createProxyNote(fake: string, subject: Subject): Diagnostic {
 }
 
 export function createMethodNote(fake: string, subject: Subject, method: string): Diagnostic {
-  const finding = `your code called ${method}(), which changed ${describe(fake, subject)}. That is right for a handle, such as a lock or a table. For stored data, a missing save goes unnoticed.`
+  const finding = `your code called ${method}, which changed ${describe(fake, subject)}. That is right for a handle, such as a lock or a table. For stored data, a missing save goes unnoticed.`
   return createDiagnostic('unchecked-row', fake, subject, finding)
 }
 

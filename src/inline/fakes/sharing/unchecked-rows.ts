@@ -29,8 +29,13 @@ export class UncheckedRows {
     return () => {
       const after = listState(subject.value)
       if (after.length !== before.length || after.some((item, at) => !Object.is(item, before[at])))
-        this.notes.add(createMethodNote(fake, subject, method))
+        this.notes.add(createMethodNote(fake, subject, `${method}()`))
     }
+  }
+
+  /** Call it when an async method of a result has changed an object that is nested in it. */
+  noteNestedChange(fake: string, subject: Subject): void {
+    this.notes.add(createMethodNote(fake, subject, 'an async method'))
   }
 
   private allowsExamination(fake: string, subject: Subject, method: string): boolean {
