@@ -43,7 +43,7 @@ export function searchForViolation(
   const [failure] = failures
   return {
     seeds: batch.seeds,
-    events: batch.events + batch.eventsOfGames,
+    events: batch.events + batch.eventsOfGuidedRuns,
     found: failure ? { plan: failure.runs[0]!.plan, violation: failure.violation } : null,
   }
 }

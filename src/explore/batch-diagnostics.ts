@@ -43,7 +43,7 @@ export function listBatchDiagnostics(
   batch: Batch,
   scope: BatchScope = {},
 ): Diagnostic[] {
-  const { neverMet } = evaluateBatch(scenario, batch)
+  const { coverageGaps } = evaluateBatch(scenario, batch)
   const unusedHandlers = listUnusedHandlers(batch.handlerUses)
   return [
     ...listCheckDiagnostics(batch),
@@ -59,7 +59,7 @@ export function listBatchDiagnostics(
     ...describeIdenticalRuns(scenario, batch),
     // A run ends at its violation.
     ...(batch.failed + batch.shown.length === 0 ? describeUnusedHandlers(unusedHandlers) : []),
-    ...(neverMet.length > 0 ? describeCoverageGaps(scenario, batch.perils) : []),
+    ...(coverageGaps.length > 0 ? describeCoverageGaps(scenario, batch.perils) : []),
   ]
 }
 
@@ -146,8 +146,8 @@ function describeUndecidedRuns(batch: Batch, kind: SearchKind): Diagnostic[] {
 /** Equal hashes show equal events, but a value that a node drew and kept may still differ. */
 function describeIdenticalRuns(scenario: Scenario, batch: Batch): Diagnostic[] {
   const { nodes, faults } = scenario
-  const { seeds, failed, undecided, shown, commonHash, callCoverage, games, roughRuns } = batch
-  const hasOtherRuns = hasEffectiveFault(callCoverage) || Boolean(games || roughRuns)
+  const { seeds, failed, undecided, shown, commonHash, callCoverage, guidedRuns, roughRuns } = batch
+  const hasOtherRuns = hasEffectiveFault(callCoverage) || Boolean(guidedRuns || roughRuns)
   if (commonHash === undefined || seeds < 2 || hasOtherRuns) return []
   if (failed + undecided + shown.length > 0) return []
   // A script is meant to give one schedule.

@@ -25,7 +25,7 @@ interface BatchVerdict {
   /** Properties that were never evaluated, fault kinds never injected, and, if none was, idle conditions. */
   readonly notExercised: readonly string[]
   /** Warnings about gaps in fault coverage. Empty unless every declared outcome occurred. */
-  readonly neverMet: readonly string[]
+  readonly coverageGaps: readonly string[]
   /** Results of the statistical properties over all seeds. */
   readonly judgements: Readonly<Record<string, DistributionVerdict>>
   /** Statistical properties with too little data for a decision. */
@@ -81,7 +81,7 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
       // A condition may be idle beside other faults because the protocol is correct.
       ...(hasInjectedFault(batch) ? [] : listIdleCallbacks(batch, ['trigger', 'condition'])),
     ],
-    neverMet: meetsExpectations
+    coverageGaps: meetsExpectations
       ? describeCoverageGaps(scenario, batch.perils).map(({ message }) => message)
       : [],
     judgements,

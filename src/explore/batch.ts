@@ -77,9 +77,9 @@ export interface Tally extends SearchCounts {
   /** Total events of the seeds. */
   readonly events: number
   /** Number of guided runs. */
-  readonly games: number
+  readonly guidedRuns: number
   /** Total events of the guided runs. */
-  readonly eventsOfGames: number
+  readonly eventsOfGuidedRuns: number
   /** @internal Whether any seed had them. */
   readonly hasConcurrentSockets?: true
   /** @internal Whether a full disk refused a write in any seed. */
@@ -201,8 +201,8 @@ export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, storesPl
     failed: failed ? 1 : 0,
     undecided: undecided ? 1 : 0,
     events: run.events,
-    games: 0,
-    eventsOfGames: 0,
+    guidedRuns: 0,
+    eventsOfGuidedRuns: 0,
     hash: hash.digest(),
     commonHash: run.hash,
     ...(lacksOperations && { seedsWithoutOperations: 1 }),

@@ -77,7 +77,7 @@ export const searchTraits = {
     parseNumber: createParser(/^(?:game|guided run) (\d+)$/),
     formatName: (number) => `guided run ${number}`,
     storesPlan: true,
-    counters: { runs: 'games', undecided: 'undecidedGuided', events: 'eventsOfGames' },
+    counters: { runs: 'guidedRuns', undecided: 'undecidedGuided', events: 'eventsOfGuidedRuns' },
   },
   rough: {
     formatSeed: formatRoughSeed,

@@ -344,7 +344,7 @@ export class InlineCampaign {
     const { batch } = this.campaign
     if (fails !== undefined && !this.failures.hasFailedAsExpected && !this.limits.isSharded)
       throw new Error(
-        `Expected a run to fail with ${fails}, but ${formatSeedCount(batch.seeds)} and ${batch.games} guided runs passed. If the bug is fixed, remove the option fails.`,
+        `Expected a run to fail with ${fails}, but ${formatSeedCount(batch.seeds)} and ${batch.guidedRuns} guided runs passed. If the bug is fixed, remove the option fails.`,
       )
   }
 
@@ -353,7 +353,7 @@ export class InlineCampaign {
     // Not enumerable, so that the result still equals a plain array.
     return Object.defineProperties(this.runs as unknown as SimulatedResult, {
       seeds: { value: batch.seeds },
-      guidedRuns: { value: batch.games },
+      guidedRuns: { value: batch.guidedRuns },
       roughRuns: { value: batch.roughRuns ?? 0 },
       longRuns: { value: batch.longRuns ?? 0 },
       callCoverage: { value: batch.callCoverage ?? null },

@@ -82,7 +82,7 @@ test('merged batches have the note only if all their seeds agree, and no search 
   expect(listCodes(emptyBatch(world), first!, second!)).toContain('identical-runs')
   const skipped = { calls: [], singleFaults: 0, pairs: 0 }
   const callCoverage = { ...skipped, runs: 2, singleFaults: 1, skipped }
-  for (const searches of [{ games: 1 }, { roughRuns: 1 }, { callCoverage }])
+  for (const searches of [{ guidedRuns: 1 }, { roughRuns: 1 }, { callCoverage }])
     expect(listCodes(first!, { ...second!, ...searches })).not.toContain('identical-runs')
   expect(listCodes(mergeBatches(first!, other!), second!)).not.toContain('identical-runs')
 })

@@ -163,7 +163,7 @@ it('reports violated, missing, unreached and unexercised properties', () => {
     notShown: [],
     notReached: ['a seven'],
     notExercised: ['fault duplication'],
-    neverMet: [],
+    coverageGaps: [],
   })
   expect(evaluateBatch(rolled, emptyBatch(rolled))).toMatchObject({ notShown: ['no five'] })
 })

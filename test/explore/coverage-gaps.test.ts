@@ -52,7 +52,7 @@ function getWarnings(testScenario: Scenario, seeds = 12) {
   return evaluateBatch(
     testScenario,
     mergeBatches(...runs.map((run) => batchFromRun(testScenario, run))),
-  ).neverMet
+  ).coverageGaps
 }
 
 it('warns about a used persistent field that was empty at every restart', () => {

@@ -70,7 +70,7 @@ describe('lightcone run', () => {
       runInTasks(failAt('game 11').scenario, seeds, { endsAtFailure: true, taskSize })
     const [small, large] = [await run(1), await run(100)]
     expect(small.batch).toEqual(large.batch)
-    expect(small).toMatchObject({ skippedSeeds: seeds - 32, batch: { games: 16 } })
+    expect(small).toMatchObject({ skippedSeeds: seeds - 32, batch: { guidedRuns: 16 } })
   })
 
   describe('treats the blocks between its turns as one range', () => {
@@ -117,13 +117,13 @@ describe('lightcone run', () => {
     await runInTasks(createProbe().scenario, seeds, {
       progress(increment, _file, { advance }) {
         advanced += advance
-        for (const counter of ['seeds', 'games', 'roughRuns'])
+        for (const counter of ['seeds', 'guidedRuns', 'roughRuns'])
           if (increment[counter] > 0) afterKind[counter] = advanced / seeds
       },
     })
     expect(afterKind).toEqual({
       seeds: expect.closeTo(0.35, 1),
-      games: expect.closeTo(0.82, 1),
+      guidedRuns: expect.closeTo(0.82, 1),
       roughRuns: expect.closeTo(1, 1),
     })
     expect(advanced).toBeCloseTo(seeds)

@@ -78,7 +78,7 @@ describe('the command line', { tags: 'slow' }, () => {
       })
       // Threads finish the batch of a failing search, whereas a test stops within it.
       if (batch.failed === 0)
-        expect(summary, hint).toMatchObject({ guidedRuns: batch.games, hash: batch.hash })
+        expect(summary, hint).toMatchObject({ guidedRuns: batch.guidedRuns, hash: batch.hash })
       else expect(code, hint).toBe(exitCodes.violated)
       for (const { type, seed, hash, property } of listLines(version))
         if (type === 'failure' && seeds.includes(seed))

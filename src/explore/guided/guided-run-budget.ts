@@ -109,14 +109,17 @@ function computeExtension(seeds: number): number {
   return seeds < defaultSeeds ? 0 : extendedAllowance * Math.max(1, seeds / proportionalSeedsMin)
 }
 
-function getBatchSize({ games }: Tally): number {
-  return Math.min(batchSizeMax, Math.max(batchSizeMin, Math.floor(games / 4)))
+function getBatchSize({ guidedRuns }: Tally): number {
+  return Math.min(batchSizeMax, Math.max(batchSizeMin, Math.floor(guidedRuns / 4)))
 }
 
-function countFurtherRuns({ seeds, events, games, eventsOfGames }: Tally, budget: number): number {
-  const eventsPerRun = games === 0 ? events / seeds : eventsOfGames / games
+function countFurtherRuns(
+  { seeds, events, guidedRuns, eventsOfGuidedRuns }: Tally,
+  budget: number,
+): number {
+  const eventsPerRun = guidedRuns === 0 ? events / seeds : eventsOfGuidedRuns / guidedRuns
   const affordable = Math.floor(budget / (runOverheads.guided + guidedEventCost * eventsPerRun))
-  return Math.max(0, affordable - games)
+  return Math.max(0, affordable - guidedRuns)
 }
 
 /** Returns the cost of the seeds so far, in events of an ordinary run. */
@@ -125,8 +128,8 @@ export function estimateSeedCost({ seeds, events }: Tally): number {
 }
 
 /** The same for the guided runs so far. */
-export function estimateGuidedCost({ games, eventsOfGames }: Tally): number {
-  return runOverheads.guided * games + guidedEventCost * eventsOfGames
+export function estimateGuidedCost({ guidedRuns, eventsOfGuidedRuns }: Tally): number {
+  return runOverheads.guided * guidedRuns + guidedEventCost * eventsOfGuidedRuns
 }
 
 /** The default parameters of a swarm may have no faults, so this also tries the first guided runs'. */

@@ -196,11 +196,11 @@ export class RegressionSearch {
       effort: 'quick',
       turns: 'none',
     })
-    let tally = { seeds, failed: 0, events: seeds * events, games: 0, eventsOfGames: 0 }
+    let tally = { seeds, failed: 0, events: seeds * events, guidedRuns: 0, eventsOfGuidedRuns: 0 }
     for (const work of listWork(schedule, [], () => tally))
       if (work.kind === 'guided')
-        tally = { ...tally, games: work.last, eventsOfGames: work.last * events }
-    return (seeds + tally.games) * (runOverheads.seed + events)
+        tally = { ...tally, guidedRuns: work.last, eventsOfGuidedRuns: work.last * events }
+    return (seeds + tally.guidedRuns) * (runOverheads.seed + events)
   }
 }
 

@@ -61,7 +61,7 @@ export class CampaignForecast {
     const meanEvents =
       done.events / done.seeds || done.eventsOfSystematicRuns! / done.systematicRuns! || 0
     // An inline test skips the guided runs unless they have faults to aim.
-    const hasGuidedRuns = done.games > 0 || hasAimableFaults(this.schedule.scenario)
+    const hasGuidedRuns = done.guidedRuns > 0 || hasAimableFaults(this.schedule.scenario)
     let tally = addTallies(done, { seeds: seedsLeft, events: seedsLeft * meanEvents })
     for (const work of listWork(this.schedule, [], () => tally)) {
       if (work.kind === 'seed' || work.kind === 'systematic') continue

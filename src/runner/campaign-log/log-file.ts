@@ -12,8 +12,9 @@ import type { Micros } from '../../simulator/kernel/time.ts'
 import type { SeedRange } from '../campaign/generations.ts'
 import { excerpt, fromJson, readLines } from '../distributed/json-lines.ts'
 
-const format = 'lightcone-ledger/1'
-const recordStart = `{"format":"${format}"`
+const format = 'lightcone-ledger/2'
+const firstFormat = 'lightcone-ledger/1'
+const recordStart = '{"format":"lightcone-ledger/'
 
 /** A violated property, the number of runs that violated it, and the first such seed. */
 export interface LoggedFailure {
@@ -43,7 +44,7 @@ export interface LogEntry {
   readonly until?: Micros
   readonly seeds: readonly SeedRange[]
   /** The number of guided runs, in which a search picks the faults as the run proceeds. */
-  readonly games: number
+  readonly guidedRuns: number
   readonly events: number
   /** The number of runs that failed. */
   readonly failed: number
@@ -99,7 +100,7 @@ const rules: Readonly<Record<Exclude<keyof LogEntry, 'until'>, Rule>> = {
   engine: textRule,
   strategy: textRule,
   hash: textRule,
-  games: countRule,
+  guidedRuns: countRule,
   events: countRule,
   failed: countRule,
   seeds: createListRule<SeedRange>(
@@ -133,23 +134,33 @@ export async function readCampaignLog(
   const description = 'a ledger that run --for wrote'
   const entries = new Map<string, LogEntry>()
   for await (const { text, location } of readRecords(path, description)) {
-    const line = fromJson<LogEntry & Record<string, unknown>>(text)
+    const line = fromJson<Record<string, unknown>>(text)
     if (line === null && recordStart.startsWith(text.slice(0, recordStart.length))) {
       warn(`${location} is cut off or damaged, and is left out.`)
       continue
     }
-    if (line?.format !== format)
+    if (line?.format !== format && line?.format !== firstFormat)
       throw new UsageError(
         `${location}: expected ${description} (${format}, one JSON object a line), got ${excerpt(text)}.`,
       )
-    for (const [field, [expected, isValid]] of Object.entries(rules))
-      if (!isValid(line[field]))
-        throw new UsageError(
-          `${location}: expected "${field}" to be ${expected}, got ${field in line ? excerpt(JSON.stringify(line[field])) : 'none'}; fix the line, or remove it.`,
-        )
-    entries.set(`${line.at} ${line.scenario} ${line.hash}`, line)
+    const entry = parseEntry(line, location)
+    entries.set(`${entry.at} ${entry.scenario} ${entry.hash}`, entry)
   }
   return sortBy(entries.values(), ({ at }) => Date.parse(at))
+}
+
+/** Checks the fields of a line in either format, and gives them today's names. */
+function parseEntry(line: Record<string, unknown>, location: string): LogEntry {
+  const entry = { ...line }
+  for (const [field, [expected, isValid]] of Object.entries(rules)) {
+    const key = line.format === firstFormat && field === 'guidedRuns' ? 'games' : field
+    if (!isValid(line[key]))
+      throw new UsageError(
+        `${location}: expected "${key}" to be ${expected}, got ${key in line ? excerpt(JSON.stringify(line[key])) : 'none'}; fix the line, or remove it.`,
+      )
+    entry[field] = line[key]
+  }
+  return entry as unknown as LogEntry
 }
 
 /** Yields the log's records, separating one that follows a torn record on the same line. */

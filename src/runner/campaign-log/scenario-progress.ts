@@ -102,7 +102,7 @@ export class ScenarioLog {
     if (batch.failed > 0) this.searchPosition = undefined
     this.pending.seeds.push(...done)
     this.pending.hash.merge(batch.hash)
-    for (const counter of ['games', 'events', 'failed'] as const)
+    for (const counter of ['guidedRuns', 'events', 'failed'] as const)
       this.pending[counter] += batch[counter]
     for (const failure of firstFailures(batch)) {
       const { property, origin, seed } = failure
@@ -171,7 +171,7 @@ function createPendingEntry() {
   const failures = new Map<string, LoggedFailure>()
   return {
     seeds: [] as SeedRange[],
-    games: 0,
+    guidedRuns: 0,
     events: 0,
     failed: 0,
     hash: new DigestSum(),

@@ -51,8 +51,11 @@ export class Dispatcher {
   private onWorkerFree: (() => void) | null = null
   /** Resolves when all ranges submitted so far have been dispatched. */
   private dispatchQueue = Promise.resolve()
-  /** For each scenario, how many seeds or guided runs (`games`) fill one task. */
-  private readonly taskSizesByScenario = new WeakMap<Scenario, { seeds: number; games: number }>()
+  /** For each scenario, how many seeds or guided runs fill one task. */
+  private readonly taskSizesByScenario = new WeakMap<
+    Scenario,
+    { seeds: number; guidedRuns: number }
+  >()
 
   constructor(workers: Workers) {
     this.workers = workers
@@ -77,10 +80,10 @@ export class Dispatcher {
     progress: (increment: Batch) => void,
     endsAtFailure = false,
   ): Promise<RangeFindings> {
-    const kind = workItem.kind === 'seed' ? 'seeds' : 'games'
+    const kind = workItem.kind === 'seed' ? 'seeds' : 'guidedRuns'
     const taskSizes = getOrCreate(this.taskSizesByScenario, scenario, () => {
       const size = Math.ceil(INITIAL_TASK_SIZE / getEventCost(scenario))
-      return { seeds: size, games: size }
+      return { seeds: size, guidedRuns: size }
     })
     const controllers = new Map<number, AbortController>()
     const findEnd = (seed: number) => (endsAtFailure ? findBlockEnd(seed) : Infinity)

@@ -51,10 +51,14 @@ export class LocalWorkers implements Required<Workers> {
         { ...workItem, seeds: { first: seeds.first, last: seed - 1 } },
         signal,
       )
-      const sentence = message + location
       return {
         ...earlierResult,
-        runError: earlierResult.runError ?? { type: 'stuck', seed, kind, sentence },
+        runError: earlierResult.runError ?? {
+          type: 'stuck',
+          seed,
+          kind,
+          message: message + location,
+        },
       }
     }
   }

@@ -442,7 +442,7 @@ async function describeRunError(
 ): Promise<RunErrorReport> {
   const { type } = runError
   const seed = getSeedLabel(runError)
-  if (type === 'stuck') return { type, seed, message: runError.sentence }
+  if (type === 'stuck') return { type, seed, message: runError.message }
   if (runsNothing) return { type, seed, message: 'two runs of it differed.' }
   const message = await runInWorker<DifferenceTask, never, string>(
     'determinism-worker',

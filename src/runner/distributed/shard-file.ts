@@ -4,18 +4,17 @@
 import { hash } from 'node:crypto'
 import type { StrategyName } from '../../explore/guided/strategy-names.ts'
 import { fingerprint } from '../../simulator/data/fingerprint.ts'
-import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import { hashText } from '../../simulator/kernel/text-hash.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import type { RangeFindings } from '../campaign/dispatcher.ts'
 import type { SeedRange } from '../campaign/generations.ts'
 import type { GenerationResult } from '../campaign/parallel-campaign.ts'
-import type { RunError, RunSettings } from '../workers/run-worker.ts'
+import type { RunSettings } from '../workers/run-worker.ts'
 import type { CodeVersion } from './code-version.ts'
 import { excerpt, fromJson, readLines, toJson } from './json-lines.ts'
+import { type FirstFormatSlice, firstFormat, migrateSlice } from './shard-migration.ts'
 
-const format = 'lightcone-part/1'
+const format = 'lightcone-part/2'
 
 /** The configuration that all shards of a run must share. */
 export interface ShardedRun extends CodeVersion, RunSettings {
@@ -35,22 +34,6 @@ export interface Slice {
   readonly result: GenerationResult
 }
 
-/** A slice with the keys of the file format. */
-interface StoredSlice extends Omit<Slice, 'result'> {
-  readonly harvest: Pick<GenerationResult, 'isCutShort'> & {
-    readonly systematic?: StoredFindings
-    readonly seeds: StoredFindings
-    readonly games: StoredFindings | null
-  }
-}
-
-type StoredFindings = Omit<RangeFindings, 'runError'> & {
-  /** Earlier releases stored no `kind`. They marked jitter and rough runs among the guided ones. */
-  readonly trouble: (RunError & { readonly isJitter?: true; readonly isRough?: true }) | null
-  /** Earlier releases stored the assumptions of checkers here, as text. */
-  readonly warnings?: readonly string[]
-}
-
 /** The first line of a shard's result. `slices` is the number of lines that follow. */
 interface ShardHeader {
   readonly shard: number
@@ -62,7 +45,7 @@ interface ShardHeader {
 type Line = {
   readonly format: string
   readonly check: string
-  readonly data: ShardHeader | StoredSlice
+  readonly data: ShardHeader | Slice | FirstFormatSlice
 }
 
 /**
@@ -138,7 +121,9 @@ async function readResultFile(path: string): Promise<ShardResult[]> {
   const shardResults: ShardResult[] = []
   for await (const { text, location } of readLines(path, description)) {
     const line = fromJson<Line>(text)
-    if (line?.format !== format && !text.startsWith(`{"format":"${format}"`))
+    const hasFormat = (name: string) =>
+      line?.format === name || text.startsWith(`{"format":"${name}"`)
+    if (!hasFormat(format) && !hasFormat(firstFormat))
       throw new UsageError(
         `${location}: expected ${description} (${format}, one JSON object a line), got ${excerpt(text)}.`,
       )
@@ -148,11 +133,10 @@ async function readResultFile(path: string): Promise<ShardResult[]> {
       )
     const { data } = line
     if ('run' in data) shardResults.push({ ...data, path, results: new Map() })
-    else if (shardResults.length > 0)
-      shardResults
-        .at(-1)!
-        .results.set(sliceKey(data.scenario, data.first, data.faultShard), fromStored(data))
-    else
+    else if (shardResults.length > 0) {
+      const { scenario, first, faultShard, result } = 'harvest' in data ? migrateSlice(data) : data
+      shardResults.at(-1)!.results.set(sliceKey(scenario, first, faultShard), result)
+    } else
       throw new UsageError(
         `${location}: expected the first line of a part, got a later one; ${advice}.`,
       )
@@ -167,47 +151,19 @@ async function readResultFile(path: string): Promise<ShardResult[]> {
   return shardResults
 }
 
-function toStored({ result, ...slice }: Slice): StoredSlice {
+/** Leaves out what only the shard itself needs. */
+function toStored({ result, ...slice }: Slice): Slice {
   const { systematic, seeds, guided, ...flags } = result
-  const convert = ({
-    runError,
-    firstVisits: _,
-    clearedRuns: _cleared,
-    ...rest
-  }: RangeFindings) => ({
-    ...rest,
-    trouble: runError,
-  })
-  const harvest = {
-    ...(systematic && { systematic: convert(systematic) }),
-    seeds: convert(seeds),
-    games: guided && convert(guided),
-    ...flags,
-  }
-  return { ...slice, harvest }
-}
-
-function fromStored({ harvest }: StoredSlice): GenerationResult {
-  const { systematic, seeds, games, ...flags } = harvest
-  const convert = ({ trouble, warnings, ...rest }: StoredFindings, kind: RunError['kind']) => ({
-    ...rest,
-    ...(warnings && { batch: { ...rest.batch, diagnostics: warnings.map(fromStoredWarning) } }),
-    runError: trouble && {
-      ...trouble,
-      kind: trouble.kind ?? (trouble.isRough ? 'rough' : trouble.isJitter ? 'jitter' : kind),
-    },
-  })
+  const trim = ({ firstVisits: _, clearedRuns: _cleared, ...rest }: RangeFindings) => rest
   return {
-    systematic: systematic && convert(systematic, 'systematic'),
-    seeds: convert(seeds, 'seed'),
-    guided: games && convert(games, 'guided'),
-    ...flags,
+    ...slice,
+    result: {
+      ...(systematic && { systematic: trim(systematic) }),
+      seeds: trim(seeds),
+      guided: guided && trim(guided),
+      ...flags,
+    },
   }
-}
-
-function fromStoredWarning(warning: string): Diagnostic {
-  const message = warning.replace(/^Warning: /, '')
-  return { code: 'checker-assumption', subject: `stored-${hashText(message) >>> 0}`, message }
 }
 
 function requireSameRun(a: ShardResult, b: ShardResult): void {

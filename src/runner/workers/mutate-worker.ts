@@ -85,7 +85,7 @@ export async function createRunner({ code, mutants, mutatesClients }: CodeTask):
   /** Runs the seeds and guided runs without mutations, recording which mutants each one covers. */
   function runBaseline({ scenario, seeds, addsGuidedRuns, vitals }: BaselineTask): Baseline {
     const baselineRuns: BaselineRun[] = []
-    const tally = { seeds: 0, failed: 0, events: 0, games: 0, eventsOfGames: 0 }
+    const tally = { seeds: 0, failed: 0, events: 0, guidedRuns: 0, eventsOfGuidedRuns: 0 }
     const attempt = (trial: Trial): FailedTrial | null => {
       mutantSwitch.reached.fill(0)
       const { reason, ...outcome } = runTrial(trial, vitals)
@@ -94,8 +94,8 @@ export async function createRunner({ code, mutants, mutatesClients }: CodeTask):
         tally.seeds++
         tally.events += outcome.events
       } else {
-        tally.games++
-        tally.eventsOfGames += outcome.events
+        tally.guidedRuns++
+        tally.eventsOfGuidedRuns += outcome.events
       }
       baselineRuns.push({ ...trial, ...outcome, reached: mutantSwitch.reached.slice() })
       return null

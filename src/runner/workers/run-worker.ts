@@ -88,10 +88,10 @@ export interface WorkResult extends Findings {
 
 /**
  * A run without a result: it was nondeterministic (`difference`), or it hung or could not continue
- * (`stuck`). `sentence` is the error message.
+ * (`stuck`).
  */
 export type RunError = Readonly<
-  { type: 'difference'; plan: Plan } | { type: 'stuck'; sentence: string }
+  { type: 'difference'; plan: Plan } | { type: 'stuck'; message: string }
 > & {
   readonly kind: WorkItem['kind']
   /** For a search, the number of its run. */
@@ -174,7 +174,7 @@ export function runTask(scenario: Scenario, task: RunTask): WorkResult {
         throw new UsageError(`In ${describeErrorSite(scenario, task, seed)}: ${error.message}`, {
           code: error.code,
         })
-      runError = { type: 'stuck', kind, seed, sentence: error.message }
+      runError = { type: 'stuck', kind, seed, message: error.message }
     }
   }
   return {

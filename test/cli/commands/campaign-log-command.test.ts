@@ -28,7 +28,7 @@ function night(day: number, code: string, properties: string[], situations: numb
     },
     ...{
       strategy: 'random',
-      games: 0,
+      guidedRuns: 0,
       events: 1,
       hash: `${day}`,
       situations,

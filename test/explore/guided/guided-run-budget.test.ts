@@ -14,11 +14,16 @@ import { plainRaft } from './scenarios.ts'
 /** Counts all guided runs that follow the seeds, if every run has 1,000 events. */
 function countRuns(scenario: Scenario, seeds: number, effort: SearchEffort = 'full'): number {
   if (!hasGuidedRuns(scenario)) return 0
-  for (let games = 0; ; ) {
-    const tally = { seeds, events: 1_000 * seeds, games, eventsOfGames: 1_000 * games }
+  for (let guidedRuns = 0; ; ) {
+    const tally = {
+      seeds,
+      events: 1_000 * seeds,
+      guidedRuns,
+      eventsOfGuidedRuns: 1_000 * guidedRuns,
+    }
     const batchSize = countAffordableGuidedRuns(scenario, tally, effort)
-    if (batchSize === 0) return games
-    games += batchSize
+    if (batchSize === 0) return guidedRuns
+    guidedRuns += batchSize
   }
 }
 
@@ -39,7 +44,7 @@ it.each([
   ['a suite', replicatedLogSuite(raft), 1_000],
   ['programs', election, 1_000],
 ])('does not extend the search of %s', (_name, subject, eventsPerSeed) => {
-  const tally = { seeds: 100, events: 100 * eventsPerSeed, games: 0, eventsOfGames: 0 }
+  const tally = { seeds: 100, events: 100 * eventsPerSeed, guidedRuns: 0, eventsOfGuidedRuns: 0 }
   expect(computeGuidedBudget(subject, tally, 'extended')).toBe(
     computeGuidedBudget(subject, tally, 'full'),
   )

@@ -81,7 +81,7 @@ export function* checkCampaign(specification: Specification, version: Version): 
     }
   if (failed > 0) return
   const notes = listBatchDiagnostics(scenario, batch).filter(({ code }) => code === 'not-searched')
-  const counts = { guided: batch.games, systematic: batch.callCoverage?.runs ?? 0 }
+  const counts = { guided: batch.guidedRuns, systematic: batch.callCoverage?.runs ?? 0 }
   for (const { search } of specification.faults.map((name) => faults[name]))
     if (
       search !== undefined &&

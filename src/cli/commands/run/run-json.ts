@@ -15,8 +15,8 @@ import type { DecidedOutcome } from '../../output/verdict-table.ts'
 /** Prints one JSON line for the scenario and one for each failing seed. */
 export function printJson(outcome: DecidedOutcome): void {
   const { file, scenario, batch, runError, novelty, decision } = outcome
-  const { seeds, passed, failed, undecided, events, games, hash, faults, properties } = batch
-  const { notExercised, neverMet, judgements } = evaluateBatch(scenario, batch)
+  const { seeds, passed, failed, undecided, events, guidedRuns, hash, faults, properties } = batch
+  const { notExercised, coverageGaps, judgements } = evaluateBatch(scenario, batch)
   const statisticalProperties = mapValues(judgements, ({ answer, estimate, sentence }) => ({
     verdict: answer,
     estimate,
@@ -32,13 +32,13 @@ export function printJson(outcome: DecidedOutcome): void {
     undecided,
     verdict: decision.verdict,
     events,
-    guidedRuns: games,
+    guidedRuns,
     ...countSearchRuns(batch),
     hash,
     faults,
     properties,
     notExercised,
-    coverageGaps: neverMet,
+    coverageGaps,
     ...(batch.callCoverage && { callCoverage: batch.callCoverage }),
     diagnostics: decision.diagnostics,
     ...(Object.keys(measures).length > 0 && { measures }),
@@ -67,10 +67,7 @@ export function printJson(outcome: DecidedOutcome): void {
 function countSearchRuns(batch: Batch): SearchCounts {
   return Object.fromEntries(
     searchKinds
-      .filter(
-        (kind) =>
-          kind !== 'guided' && !kindsBeforeSeeds.includes(kind) && countRuns(batch, kind) > 0,
-      )
+      .filter((kind) => !kindsBeforeSeeds.includes(kind) && countRuns(batch, kind) > 0)
       .map((kind) => [searchTraits[kind].counters.runs, countRuns(batch, kind)]),
   )
 }

@@ -60,7 +60,7 @@ test('a deadline of the property is not extended', () => {
 test('guided runs get the longer run too, and other faults alone do not', { tags: 'slow' }, () => {
   const timed = crashes({ every: ms(300), downFor: [ms(1), ms(50)] })
   const { batch } = run({ ...slow, faults: [...slow.faults, timed] })
-  expect([batch.failed, batch.games > 0]).toEqual([0, true])
+  expect([batch.failed, batch.guidedRuns > 0]).toEqual([0, true])
   expect(run({ ...slow, faults: [timed] }).batch.failed).toBeGreaterThan(0)
 })
 
