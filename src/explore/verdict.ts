@@ -86,6 +86,12 @@ export interface CampaignScope extends BatchScope {
 
 /** The diagnostics into which a tolerated reason turns. */
 const toleratedReasons = {
+  violated: (names) =>
+    names.map((name) => ({
+      code: 'not-checked',
+      subject: name,
+      message: `'${name}' was violated in a run that assert skipped with fc.pre.`,
+    })),
   'outside-bound': (names) =>
     names.map((name) => ({
       code: 'hidden-failure',

@@ -7,7 +7,10 @@ export function createCase(library, name, diagnostics?) {
   const counter = defineNode('counter', {
     initial: () => ({ total: 0, pongs: 0 }),
     persistent: ['total'],
-    boot: (_state, ctx) => ctx.after([ms(1), ms(5)], 'add'),
+    boot(_state, ctx) {
+      ctx.measure('boots', 1)
+      ctx.after([ms(1), ms(5)], 'add')
+    },
     on: {
       [name === 'a misspelt handler' ? 'pongs' : 'pong'](state) {
         state.pongs++

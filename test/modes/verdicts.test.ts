@@ -312,9 +312,22 @@ describe('check', () => {
     check(subject, { ...options, plan: plans(subject, { faults: fc.constant([]) }) })
   })
 
-  it('fails for a violation in a run that assert skips', () => {
-    const assert = () => fc.pre(false)
-    expect(() => check(create('a violation'), { ...options, assert })).toThrow("'at most 1'")
+  it('accepts a violation only in a run that assert skips', () => {
+    const holds = [
+      lightcone.traceProperty('early', { memory: () => null, atEnd: () => count % 2 === 1 }),
+    ]
+    let count = 0
+    const subject = { ...create('nothing wrong'), holds }
+    check(subject, {
+      ...options,
+      assert: ({ verdict }) => {
+        count++
+        fc.pre(verdict === 'passed')
+      },
+    })
+    expect(() => check(create('a violation'), { ...options, assert: () => true })).toThrow(
+      'at most 1 is violated',
+    )
   })
 
   it('needs one history that its assert could reject', () => {

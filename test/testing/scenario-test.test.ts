@@ -75,7 +75,7 @@ const table = [
     name: 'partly',
     source: createScenario('holds: [kept, linearizable(registerModel())]'),
     seeds: 3,
-    code: 0,
+    code: 2,
   },
   { name: 'undecided', source: createScenario('holds: [kept], events: 4'), seeds: 3, code: 2 },
 ]
@@ -350,16 +350,14 @@ describe('the front ends', { tags: 'slow' }, () => {
   it.each(table)(
     'agree on the verdict and the counterexample: $name',
     async ({ name, seeds, code }) => {
-      // Tests fail if no property was exercised, and --strict if any was not.
-      const flags = name === 'partly' ? ['--json'] : ['--json', '--strict']
-      const run = await cli('run', name, '--seeds', `${seeds}`, '--jobs', '1', ...flags)
+      const run = await cli('run', name, '--seeds', `${seeds}`, '--jobs', '1', '--json')
       expect(run.code).toBe(code)
       const frontEnds = ['toUphold', 'testSuite', ...(name === 'guided' ? [] : ['check'])]
       const printed = frontEnds.map((frontEnd) => findPrinted(`${frontEnd} ${name}`))
       expect(printed.map((text) => text === undefined)).toEqual(frontEnds.map(() => code === 0))
       const inline = findPrinted(`simulated ${name}`)
       expect(inline === undefined).toBe(code === 0)
-      // Like --strict, the grader requires that every property is exercised.
+      // The grader requires that every property is exercised.
       const graded = JSON.parse(`${command.read(`${name}.json`)}`)
       expect(graded.passed).toBe(name === 'passes')
       if (code !== 1) return
@@ -383,8 +381,18 @@ describe('the front ends', { tags: 'slow' }, () => {
     },
   )
 
-  it('warn of a property that was not exercised beside one that was', () => {
-    expect(failures[0]).toContain("not exercised: 'linearizability'")
+  it.for([
+    ['toUphold partly', "'linearizability' was never exercised"],
+    ['a short history', "violates 'kept', which may have cut its history short"],
+    ['an undecided run', 'the history is empty'],
+    ['an accepted undecided run', '1 of 1 runs are undecided'],
+    ['an accepted violation', 'p is violated'],
+    ['a cut run', 'SyntaxError'],
+    ['a guided livelock\\n', 'guided runs reached the limit'],
+    ['a guided livelock in check', 'guided runs reached the limit'],
+    ['a guided livelock inline', 'guided runs reached the limit'],
+  ])('do not pass %s', ([test, text]) => {
+    expect(findPrinted(test)).toContain(text)
   })
 
   it('warn of a trigger that injected no fault', () => {
@@ -392,11 +400,6 @@ describe('the front ends', { tags: 'slow' }, () => {
     expect(failures[0]).toContain("not exercised: fault trigger 'inline'")
     expect(failures[0]).not.toContain('Active: no')
     expect(findPrinted('Active')).toBeUndefined()
-  })
-
-  it('warn of a history that a violation has cut short', () => {
-    expect(failures[0]).toContain("violates 'kept', which may have cut its history short")
-    expect(findPrinted('a short history')).toBeUndefined()
   })
 
   it('warn of a callback that send ignores', () => {
@@ -410,7 +413,6 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['an unanswered send', 'was dropped'],
     ['an unreached check', 'no run reached'],
     ['an unawaited receive', 'was dropped'],
-    ['an accepted undecided run', 'accepted an undecided run'],
     ['a condition that is met before the start', 'had not started'],
     ['a condition that is met while the nodes are down', 'were down'],
     ['an async method in a check', 'calls an async function'],
@@ -426,16 +428,10 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['parameters in a copy', 'Use withParameters'],
     ['an unawaited sleep', 'Add await'],
     ['an unawaited call', 'Add await'],
-    ['an accepted violation', "'p' was violated"],
     ['a node that never returns', 'always undefined'],
-    ['a cut run', 'a handler threw'],
     ['a distribution in one run', "'fast' is not checked"],
     ['a distribution in check', "'fast' is not checked"],
     ['a distribution in one inline run', "'fast' is not checked"],
-    ['an undecided run', 'is undecided, which may have cut'],
-    ['a guided livelock', 'guided runs reached the limit'],
-    ['a guided livelock in check', 'guided runs reached the limit'],
-    ['a guided livelock inline', 'guided runs reached the limit'],
   ])('warn of %s', ([test, text]) => {
     expect(failures[0]).toMatch(new RegExp(`> ${test}\\n((Note|Warning).*\\n)*.*${text}`))
     expect(findPrinted(test)).toBeUndefined()

@@ -37,7 +37,8 @@ export function concludeCheck(context: CheckContext, findings: Findings): void {
     ...withoutDistributions(scenario),
     ...(!needsGoals && { violates: [], reaches: [] }),
   }
-  const tolerates: TolerableReason[] = hasAssertion ? ['undecided-runs'] : []
+  // Any violation was in a run that the function skipped.
+  const tolerates: TolerableReason[] = hasAssertion ? ['violated', 'undecided-runs'] : []
   if (findings.results.interrupted || batch.seeds < (scenario.seeds ?? 0))
     tolerates.push('not-shown', 'not-reached')
   const decision = decideCampaign(judged, batch, {

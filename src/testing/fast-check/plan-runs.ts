@@ -57,22 +57,14 @@ export class InvalidAssertion extends UsageError {}
 
 /**
  * Wraps an `assert` function. A violation that the scenario does not expect fails the run, even if
- * the function accepts the run or skips it with `fc.pre`.
+ * the function accepts it. A run that it skips with `fc.pre` is no part of the test.
  */
 export function toPredicate(
   scenario: Scenario,
   assert: (run: Run) => unknown,
 ): (run: Run) => boolean {
   const accepts = requireBoolean(assert)
-  return (run) => {
-    const isViolated = findUnexpectedViolation(scenario, run) !== undefined
-    try {
-      return accepts(run) && !isViolated
-    } catch (error) {
-      if (isViolated && fc.PreconditionFailure.isFailure(error)) return false
-      throw error
-    }
-  }
+  return (run) => accepts(run) && findUnexpectedViolation(scenario, run) === undefined
 }
 
 /** Rejects promises and other values that would otherwise pass without checking anything. */
