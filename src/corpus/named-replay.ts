@@ -5,11 +5,11 @@
 import { basename } from 'node:path'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { findDivergence } from '../explore/replay/prefix-hashes.ts'
-import { isToken, parseToken } from '../explore/replay/token.ts'
 import type { Diagnostic } from '../simulator/kernel/diagnostics.ts'
 import type { Run } from '../simulator/simulation/simulation.ts'
 import { readFailure } from './corpus.ts'
 import { describeHostDifferences } from './host.ts'
+import { isToken, parseToken } from './token.ts'
 
 /** A failing run ends with its violation, and with the crash of a node that threw. */
 const failureEventsMax = 2

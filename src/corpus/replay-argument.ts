@@ -3,9 +3,9 @@ import { existsSync, mkdirSync, mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
-import { encodeToken, parseToken } from '../explore/replay/token.ts'
 import { writeFailure } from './corpus.ts'
 import { formatPath, getReportFolder, projectFolder } from './project.ts'
+import { encodeToken, parseToken } from './token.ts'
 
 /** Six lines of a report. */
 export const tokenLengthMax = 720

@@ -5,8 +5,8 @@ import { at, crash, ms, planOf } from 'lightcone'
 import { beforeEach, expect, it } from 'vitest'
 import { readFailure } from '../../src/corpus/corpus.ts'
 import { createReplayArgument } from '../../src/corpus/replay-argument.ts'
+import { encodeToken, parseToken } from '../../src/corpus/token.ts'
 import { createFailureRecord } from '../../src/explore/replay/create-failure-record.ts'
-import { encodeToken, parseToken } from '../../src/explore/replay/token.ts'
 import lock from '../testing/lock-server.ts'
 
 function createToken(crashCount: number): string {

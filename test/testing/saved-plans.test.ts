@@ -3,8 +3,8 @@ import { always, defineNode, lateMessages, ms, scenario, seconds, simulate } fro
 import 'lightcone/vitest'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { readHostSettings } from '../../src/corpus/host.ts'
+import { encodeToken, parseToken } from '../../src/corpus/token.ts'
 import { version } from '../../src/corpus/version.ts'
-import { encodeToken, parseToken } from '../../src/explore/replay/token.ts'
 import { messageOf } from './vitest/message-of.ts'
 
 /** The mirror applies a late update over a newer one. */

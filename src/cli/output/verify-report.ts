@@ -5,13 +5,13 @@
 import { createFailureSource } from '../../corpus/host.ts'
 import { createReplayArgument } from '../../corpus/replay-argument.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
+import { encodeToken } from '../../corpus/token.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { explanationText } from '../../explore/explain/explanation-text.ts'
 import {
   createFailureRecord,
   createRecordFromExplanation,
 } from '../../explore/replay/create-failure-record.ts'
-import { encodeToken } from '../../explore/replay/token.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
 import type { VerifyResult } from '../../runner/workers/verify-worker.ts'
 import { toJsonValue } from '../../simulator/data/serialize.ts'

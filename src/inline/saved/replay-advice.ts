@@ -2,8 +2,8 @@
 
 import { formatHostSettings } from '../../corpus/host.ts'
 import { formatTestCommand, replayVariable } from '../../corpus/inline-failure.ts'
+import { encodeTokenWithOriginal } from '../../corpus/token-original.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
-import { encodeTokenWithOriginal } from '../../explore/replay/token-original.ts'
 import { formatSeedArgument, parseRunName } from '../../explore/run-name.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { savedNote } from '../../testing/explained-failure.ts'

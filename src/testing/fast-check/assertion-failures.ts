@@ -1,5 +1,6 @@
 import { createFailureSource } from '../../corpus/host.ts'
 import { createReplayArgument } from '../../corpus/replay-argument.ts'
+import { encodeToken } from '../../corpus/token.ts'
 import {
   type ExplainedAssertion,
   explainAssertion,
@@ -9,7 +10,6 @@ import { formatSummaryBody } from '../../explore/explain/summary/summary-text.ts
 import { type FailureRecord, failureFormat } from '../../explore/replay/failure-record.ts'
 import { summarizeMessage } from '../../explore/replay/message-summary.ts'
 import { fitsScenario } from '../../explore/replay/original-plan.ts'
-import { encodeToken } from '../../explore/replay/token.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
 import { locateSteps } from '../../runner/debugger/step-methods.ts'
 import { createSourceLocator } from '../../runner/loader/function-locations.ts'

@@ -1,7 +1,7 @@
 import type { MatcherState } from 'vitest'
+import { parseToken } from '../../corpus/token.ts'
 import { CredentialFilter } from '../../credentials/credential-filter.ts'
 import { differenceOf } from '../../explore/diff.ts'
-import { parseToken } from '../../explore/replay/token.ts'
 import { traceProperty } from '../../simulator/checkers/trace-property.ts'
 import { ValueHash } from '../../simulator/data/value-hash.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { encodeToken, parseToken } from '../../../src/explore/replay/token.ts'
+import { encodeToken, parseToken } from '../../../src/corpus/token.ts'
 import { BuiltCommand } from '../built-command.ts'
 
 let command: BuiltCommand

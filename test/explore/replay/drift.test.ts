@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
+import { encodeToken, parseToken } from '../../../src/corpus/token.ts'
 import {
   computeSavedPrefixHashes,
   type FailureRecord,
   failureFormat,
 } from '../../../src/explore/replay/failure-record.ts'
 import { replay } from '../../../src/explore/replay/replay.ts'
-import { encodeToken, parseToken } from '../../../src/explore/replay/token.ts'
 import { restrictToProperty } from '../../../src/explore/shrink/trial-runner.ts'
 import { always } from '../../../src/simulator/checkers/always.ts'
 import { crash } from '../../../src/simulator/faults/fault.ts'

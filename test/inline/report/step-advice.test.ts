@@ -1,7 +1,7 @@
 import { crash, ms } from 'lightcone'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { expect, it } from 'vitest'
-import { encodeToken, parseToken } from '../../../src/explore/replay/token.ts'
+import { encodeToken, parseToken } from '../../../src/corpus/token.ts'
 
 class Counter {
   count = 0

@@ -2,7 +2,7 @@ import { execSync } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { encodeToken, parseToken } from '../../../src/explore/replay/token.ts'
+import { encodeToken, parseToken } from '../../../src/corpus/token.ts'
 import { type FileResult, VitestProject } from '../../corpus/vitest-project.ts'
 
 const helpers = `import assert from 'node:assert'

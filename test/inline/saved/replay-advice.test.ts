@@ -1,7 +1,7 @@
 import { lateMessages, ms, serviceFaults } from 'lightcone'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { expect, it } from 'vitest'
-import { parseToken } from '../../../src/explore/replay/token.ts'
+import { parseToken } from '../../../src/corpus/token.ts'
 import { catchFailure } from '../run-once.ts'
 
 async function ping(sim: Sim) {

@@ -3,7 +3,7 @@
 import type { Scenario } from 'lightcone'
 import { readCorpus } from '../../../src/corpus/corpus.ts'
 import { replaySaved } from '../../../src/corpus/replay-saved.ts'
-import { encodeToken } from '../../../src/explore/replay/token.ts'
+import { encodeToken } from '../../../src/corpus/token.ts'
 import { createCorpus } from '../../testing/temporary-corpus.ts'
 import { buildScenario, type Specification } from '../generator/specification.ts'
 import type { Alarms } from './alarm.ts'

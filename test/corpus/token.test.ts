@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { type FailureRecord, failureFormat } from '../../../src/explore/replay/failure-record.ts'
-import { encodeToken, isToken, parseToken } from '../../../src/explore/replay/token.ts'
-import { UsageError } from '../../../src/simulator/kernel/errors.ts'
+import { encodeToken, isToken, parseToken } from '../../src/corpus/token.ts'
+import { type FailureRecord, failureFormat } from '../../src/explore/replay/failure-record.ts'
+import { UsageError } from '../../src/simulator/kernel/errors.ts'
 
 const failure: FailureRecord = {
   format: failureFormat,

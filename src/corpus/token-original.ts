@@ -1,11 +1,11 @@
 // A shrunk plan has no slack: a delay may be just long enough to fail, until a timeout grows. Files
 // therefore keep the original plan too. That is usually too long for a token, but its seed is not.
 
-import { equal } from '../../simulator/data/equal.ts'
-import { hashText } from '../../simulator/kernel/text-hash.ts'
-import { restoreDrawnPlan } from '../../simulator/simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import type { FailureRecord } from './failure-record.ts'
+import type { FailureRecord } from '../explore/replay/failure-record.ts'
+import { equal } from '../simulator/data/equal.ts'
+import { hashText } from '../simulator/kernel/text-hash.ts'
+import { restoreDrawnPlan } from '../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { encodeToken } from './token.ts'
 
 /** @param lengthMax An original that no seed gives is left out of a token that would be longer. */

@@ -1,10 +1,14 @@
-import { deserialize, serialize } from '../../simulator/data/serialize.ts'
-import { UsageError } from '../../simulator/kernel/errors.ts'
-import { hashText } from '../../simulator/kernel/text-hash.ts'
-import { withoutUndefined } from '../../simulator/options/defaults.ts'
-import { base64url } from './base64url.ts'
-import { type FailureRecord, failureFormat, parseFailure } from './failure-record.ts'
-import { downsampleTrail } from './prefix-hashes.ts'
+import { base64url } from '../explore/replay/base64url.ts'
+import {
+  type FailureRecord,
+  failureFormat,
+  parseFailure,
+} from '../explore/replay/failure-record.ts'
+import { downsampleTrail } from '../explore/replay/prefix-hashes.ts'
+import { deserialize, serialize } from '../simulator/data/serialize.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import { hashText } from '../simulator/kernel/text-hash.ts'
+import { withoutUndefined } from '../simulator/options/defaults.ts'
 
 const prefix = 'lc1_'
 const checksumLength = 6
@@ -47,7 +51,7 @@ export function encodeToken({
     if (Object.keys(optionalFields).length > 0) fields.push(optionalFields)
   }
   if (failsAssertion) fields.push(true)
-  const body = encode(serialize(fields))
+  const body = Buffer.from(serialize(fields)).toString('base64url')
   return `${prefix}${body}${computeChecksum(body)}`
 }
 
@@ -61,7 +65,8 @@ export function parseToken(token: string): FailureRecord {
     throw new UsageError(
       `Expected a whole token (${prefix}…), but the checksum of ${abbreviate(token)} does not match; was it cut off when it was copied?`,
     )
-  const [engine, scenario, property, hash, plan, ...rest] = deserialize(decode(body)) as unknown[]
+  const json = Buffer.from(body, 'base64url').toString()
+  const [engine, scenario, property, hash, plan, ...rest] = deserialize(json) as unknown[]
   const failsAssertion = rest.at(-1) === true
   const trail = failsAssertion ? rest.slice(0, -1) : rest
   const [events, every, hashes, optionalFields] = trail
@@ -87,39 +92,6 @@ function computeChecksum(body: string): string {
     hash >>>= 6
   }
   return text
-}
-
-/** Encodes text as UTF-8 in unpadded base64url (RFC 4648, §5). */
-function encode(text: string): string {
-  const bytes = encodeUtf8(text)
-  let encoded = ''
-  for (let offset = 0; offset < bytes.length; offset += 3) {
-    const group =
-      (bytes[offset]! << 16) | ((bytes[offset + 1] ?? 0) << 8) | (bytes[offset + 2] ?? 0)
-    const digits = Math.min(4, bytes.length - offset + 1)
-    for (let digit = 0; digit < digits; digit++)
-      encoded += base64url[(group >> (18 - 6 * digit)) & 63]
-  }
-  return encoded
-}
-
-function decode(encoded: string): string {
-  const bytes: number[] = []
-  for (let offset = 0; offset < encoded.length; offset += 4) {
-    let group = 0
-    for (let digit = 0; digit < 4; digit++)
-      group = (group << 6) | Math.max(0, base64url.indexOf(encoded[offset + digit] ?? 'A'))
-    const count = Math.min(3, Math.floor(((encoded.length - offset) * 3) / 4))
-    for (let byte = 0; byte < count; byte++) bytes.push((group >> (16 - 8 * byte)) & 255)
-  }
-  return decodeURIComponent(bytes.map((byte) => `%${byte.toString(16).padStart(2, '0')}`).join(''))
-}
-
-function encodeUtf8(text: string): number[] {
-  const parts = encodeURIComponent(text).match(/%..|./g) ?? []
-  return parts.map((part) =>
-    part.length === 1 ? part.charCodeAt(0) : Number.parseInt(part.slice(1), 16),
-  )
 }
 
 function abbreviate(text: string): string {
