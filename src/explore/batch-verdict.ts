@@ -27,22 +27,23 @@ interface BatchVerdict {
   /** Warnings about gaps in fault coverage. Empty unless every declared outcome occurred. */
   readonly coverageGaps: readonly string[]
   /** Results of the statistical properties over all seeds. */
-  readonly judgements: Readonly<Record<string, DistributionVerdict>>
+  readonly statisticalVerdicts: Readonly<Record<string, DistributionVerdict>>
   /** Statistical properties with too little data for a decision. */
   readonly open: readonly string[]
 }
 
 export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
-  const judgements = checkStatisticalProperties(scenario, batch)
-  const undecidedNames = Object.keys(judgements).filter(
-    (name) => judgements[name]!.answer === 'undecided',
+  const statisticalVerdicts = checkStatisticalProperties(scenario, batch)
+  const undecidedNames = Object.keys(statisticalVerdicts).filter(
+    (name) => statisticalVerdicts[name]!.answer === 'undecided',
   )
   const holds = scenario.holds.map(({ name }) => name)
   const violates = scenario.violates.map(({ name }) => name)
   const violated = [
     ...new Set([
       ...holds.filter(
-        (name) => batch.properties[name]?.violated || judgements[name]?.answer === 'violated',
+        (name) =>
+          batch.properties[name]?.violated || statisticalVerdicts[name]?.answer === 'violated',
       ),
       // Such as a handler that throws, which no scenario has to list.
       ...batch.failures.map(({ property }) => property),
@@ -50,7 +51,7 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
   ]
   const shown = new Set(batch.shown.map(({ property }) => property))
   const notShown = violates.filter((name) =>
-    judgements[name] ? judgements[name].answer === 'holds' : !shown.has(name),
+    statisticalVerdicts[name] ? statisticalVerdicts[name].answer === 'holds' : !shown.has(name),
   )
   const notReached = scenario.reaches
     .filter(({ name }) => !batch.properties[name]?.exercised)
@@ -84,7 +85,7 @@ export function evaluateBatch(scenario: Scenario, batch: Batch): BatchVerdict {
     coverageGaps: meetsExpectations
       ? describeCoverageGaps(scenario, batch.perils).map(({ message }) => message)
       : [],
-    judgements,
+    statisticalVerdicts,
     open: undecidedNames,
   }
 }
@@ -119,7 +120,7 @@ function checkStatisticalProperties(
   scenario: Scenario,
   batch: Batch,
 ): Record<string, DistributionVerdict> {
-  const judgements: Record<string, DistributionVerdict> = {}
+  const statisticalVerdicts: Record<string, DistributionVerdict> = {}
   const getValues = (runs: readonly { value: number }[]) => runs.map(({ value }) => value)
   // Only statistical properties have `judge`, which evaluates the values of all runs together.
   for (const { name, judge } of [...scenario.holds, ...scenario.violates]) {
@@ -139,10 +140,10 @@ function checkStatisticalProperties(
       groups.length === 0
         ? [judge(getValues(runs), unit)]
         : groups.map((group) => getJudge(group[0]!.seed)(getValues(group), unit))
-    judgements[name] =
+    statisticalVerdicts[name] =
       verdicts.find(({ answer }) => answer === 'violated') ??
       verdicts.find(({ answer }) => answer === 'undecided') ??
       verdicts[0]!
   }
-  return judgements
+  return statisticalVerdicts
 }

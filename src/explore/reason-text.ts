@@ -14,7 +14,7 @@ export function formatSeedCount(count: number): string {
 export function describeReasons(scenario: Scenario, batch: Batch, { reasons }: Decision): string[] {
   const seeds = formatSeedCount(batch.seeds)
   const where = `${seeds} of '${scenario.title}'`
-  const { judgements } = evaluateBatch(scenario, batch)
+  const { statisticalVerdicts } = evaluateBatch(scenario, batch)
   function describe({ type, names }: Reason): string | string[] {
     switch (type) {
       case 'violated':
@@ -22,7 +22,7 @@ export function describeReasons(scenario: Scenario, batch: Batch, { reasons }: D
       case 'open-statistic':
         return names.map(
           (name) =>
-            `Expected '${name}' to hold over ${seeds}, but ${judgements[name]?.sentence ?? 'it failed, and is listed under violates too'}.`,
+            `Expected '${name}' to hold over ${seeds}, but ${statisticalVerdicts[name]?.sentence ?? 'it failed, and is listed under violates too'}.`,
         )
       case 'not-shown':
         return names.map((name) => `'${name}' is listed under violates, but held in ${where}.`)

@@ -181,8 +181,11 @@ export function hasReason({ reasons }: Decision, ...types: readonly ReasonType[]
 }
 
 function listBatchReasons(scenario: Scenario, batch: Batch, isStopped: boolean): Reason[] {
-  const { violated, open, notShown, notReached, judgements } = evaluateBatch(scenario, batch)
-  const isStatistical = (name: string) => Object.hasOwn(judgements, name)
+  const { violated, open, notShown, notReached, statisticalVerdicts } = evaluateBatch(
+    scenario,
+    batch,
+  )
+  const isStatistical = (name: string) => Object.hasOwn(statisticalVerdicts, name)
   // A sample that ends at a failure cannot decide a statistic.
   const isFairSample = !isStopped || batch.failed === 0
   // What has not occurred might have, had all runs been made, and each to its end.

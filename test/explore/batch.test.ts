@@ -157,7 +157,7 @@ it('expects a violation only in the variants that list it', () => {
 
 it('reports violated, missing, unreached and unexercised properties', () => {
   expect(evaluateBatch(rolled, combined)).toEqual({
-    judgements: {},
+    statisticalVerdicts: {},
     open: [],
     violated: ['no six'],
     notShown: [],

@@ -16,19 +16,19 @@ import { formatColumns } from './columns.ts'
 export function formatMetricsReport(outcomes: readonly ScenarioOutcome[]): string[] {
   return outcomes.flatMap(({ scenario, batch, file, complete }) => {
     // Statistical properties cannot be decided if the run was interrupted.
-    const judgements = complete ? evaluateBatch(scenario, batch).judgements : {}
+    const statisticalVerdicts = complete ? evaluateBatch(scenario, batch).statisticalVerdicts : {}
     const rows = Object.entries(summarizeMetrics(batch)).map(([name, overview]) => [
       `  ${name}`,
       ...formatAverages(overview),
       formatQuantity(overview.max, overview.unit),
       formatCount(overview.count),
     ])
-    if (rows.length + Object.keys(judgements).length === 0) return []
+    if (rows.length + Object.keys(statisticalVerdicts).length === 0) return []
     return [
       '',
       ...formatColumns([[file.name, 'mean', 'median', '90 %', '99 %', 'max', 'count'], ...rows]),
-      ...Object.entries(judgements).map(([name, judgement]) =>
-        formatPropertyResult(name, judgement, expectsViolation(scenario, name)),
+      ...Object.entries(statisticalVerdicts).map(([name, verdict]) =>
+        formatPropertyResult(name, verdict, expectsViolation(scenario, name)),
       ),
     ]
   })
@@ -42,12 +42,12 @@ export function formatStatisticalProblems({
   complete,
 }: ScenarioOutcome): string[] {
   if (!complete) return []
-  const { judgements, violated, notShown, open } = evaluateBatch(scenario, batch)
+  const { statisticalVerdicts, violated, notShown, open } = evaluateBatch(scenario, batch)
   return [...violated, ...notShown, ...open].flatMap((name) => {
-    const judgement = getField(judgements, name)
-    if (judgement === undefined) return []
+    const verdict = getField(statisticalVerdicts, name)
+    if (verdict === undefined) return []
     const mark = formatMark(open.includes(name) ? 'undecided' : 'failed')
-    return `${mark} ${file.name}, '${name}': ${judgement.sentence}`
+    return `${mark} ${file.name}, '${name}': ${verdict.sentence}`
   })
 }
 

@@ -103,7 +103,7 @@ export function formatResult(outcome: DecidedOutcome): string {
   const verdict = evaluateBatch(scenario, batch)
   const statisticalViolations = scenario.violates
     .map(({ name }) => name)
-    .filter((name) => verdict.judgements[name]?.answer === 'violated')
+    .filter((name) => verdict.statisticalVerdicts[name]?.answer === 'violated')
   const expectedViolations = [
     ...batch.shown.map(({ property }) => property),
     ...statisticalViolations,

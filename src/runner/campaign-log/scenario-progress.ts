@@ -139,9 +139,9 @@ export class ScenarioLog {
    */
   addVerdict({ scenario, batch, complete }: ScenarioOutcome): void {
     if (!complete) return
-    const { violated, judgements, notShown, notReached } = evaluateBatch(scenario, batch)
+    const { violated, statisticalVerdicts, notShown, notReached } = evaluateBatch(scenario, batch)
     const failedProperties = [
-      ...violated.filter((name) => name in judgements),
+      ...violated.filter((name) => name in statisticalVerdicts),
       ...notShown.map((name) => `some seed violates ${name}`),
       ...notReached.map((name) => `some seed reaches ${name}`),
     ]

@@ -92,7 +92,7 @@ it.each([
   }))
   const campaign = new Campaign(subject)
   campaign.runSeeds(Array.from({ length: 20 }, (_, seed) => seed))
-  expect(evaluateBatch(subject, campaign.batch).judgements['in time'].answer).toBe(answer)
+  expect(evaluateBatch(subject, campaign.batch).statisticalVerdicts['in time'].answer).toBe(answer)
 })
 
 it.each([

@@ -16,12 +16,15 @@ import type { DecidedOutcome } from '../../output/verdict-table.ts'
 export function printJson(outcome: DecidedOutcome): void {
   const { file, scenario, batch, runError, novelty, decision } = outcome
   const { seeds, passed, failed, undecided, events, guidedRuns, hash, faults, properties } = batch
-  const { notExercised, coverageGaps, judgements } = evaluateBatch(scenario, batch)
-  const statisticalProperties = mapValues(judgements, ({ answer, estimate, sentence }) => ({
-    verdict: answer,
-    estimate,
-    message: sentence,
-  }))
+  const { notExercised, coverageGaps, statisticalVerdicts } = evaluateBatch(scenario, batch)
+  const statisticalProperties = mapValues(
+    statisticalVerdicts,
+    ({ answer, estimate, sentence }) => ({
+      verdict: answer,
+      estimate,
+      message: sentence,
+    }),
+  )
   const measures = summarizeMetrics(batch)
   writeJsonLine({
     type: 'scenario',
