@@ -1,7 +1,8 @@
 import { connect, createServer } from 'node:net'
 import { crash, seconds } from 'lightcone'
 import { simulated } from 'lightcone/inline'
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { expect, it } from 'vitest'
+import { runInlineScript } from '../inline-script.ts'
 import { runOnce } from '../run-once.ts'
 
 /** One queue for all nodes and runs, as promise libraries and loaders have. */
@@ -88,22 +89,19 @@ it('other timeouts are not called after their run', async () => {
   expect(called).toEqual([])
 })
 
-it('a watchdog that is called after its run neither prints, nor fails, nor exits', async () => {
-  const { exit } = process
-  const exits: unknown[] = []
-  const log = vi.spyOn(console, 'log')
-  process.exit = ((code: unknown) => exits.push(code)) as never
-  onTestFinished(() => {
-    process.exit = exit
-    log.mockRestore()
-  })
-  await runOnce(async (sim) => {
-    setTimeout(() => console.error('forced exit'), 9_000).unref()
-    setTimeout(() => process.exit(1), 9_000).unref()
-    setTimeout(() => expect.fail('too slow'), 9_000).unref()
+it('a watchdog that is called after its run neither prints, nor fails, nor exits', {
+  tags: 'slow',
+}, () => {
+  const { status, stdout, stderr } = runInlineScript(
+    `setTimeout(() => console.error('forced exit'), 9_000).unref()
+    setTimeout(() => process.exit(3), 9_000).unref()
+    setTimeout(() => assert.fail('too slow'), 9_000).unref()
+    console.log('the output of the run')
     await sim.sleep(1)
-    expect(exits).toEqual([])
-  })
-  expect(exits).toEqual([])
-  expect(String(log.mock.calls)).not.toContain('forced exit')
+    assert.ok(true)`,
+    {},
+  )
+  expect(status, stderr).toBe(0)
+  expect(stdout + stderr).toContain('the output of the run')
+  expect(stdout + stderr).not.toContain('forced exit')
 })

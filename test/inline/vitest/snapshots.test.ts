@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { serviceFaults } from 'lightcone'
 import { type Sim, simulated } from 'lightcone/inline'
 import { expect, it, Snapshots } from 'vitest'
@@ -46,5 +47,5 @@ it('an inline snapshot works in a run', () =>
 
 it('a snapshot file works after a run', async () => {
   await runOnce(() => expect(1).toBe(1))
-  expect('outside').toMatchSnapshot()
+  await expect(readFileSync('LICENSE', 'utf8')).toMatchFileSnapshot('../../../LICENSE')
 })

@@ -20,7 +20,6 @@ import {
   reachesAny,
   readPrivateFields,
 } from '../held-objects.ts'
-import type { FakeContext } from '../method-use.ts'
 import { PrivateFieldReader } from '../private-field-reader.ts'
 import {
   hasBehaviour,
@@ -49,6 +48,13 @@ import {
 import type { UncheckedRows } from './unchecked-rows.ts'
 
 export type Side = 'service' | 'fake'
+
+interface SharingContext {
+  readonly run: RunState
+  readonly classes: ClassObserver
+  readonly discoveries: { readonly uncheckedRows: UncheckedRows }
+  readonly levels: DiagnosticLevels | undefined
+}
 
 /** For each class and run. Later changes are looked up in the fake only at the run's end. */
 const searchesMax = 8
@@ -83,7 +89,7 @@ export class SharedValues {
   private hasRunMethod = false
   private reader: PrivateFieldReader | undefined
 
-  constructor(name: string, root: object, { run, classes, discoveries, levels }: FakeContext) {
+  constructor(name: string, root: object, { run, classes, discoveries, levels }: SharingContext) {
     this.name = name
     this.root = root
     this.run = run
