@@ -54,9 +54,8 @@ function warnOfUncheckedMessage(
   watchers: Watchers,
 ): void {
   if (lastSend?.at !== instance.environment.now) return
-  const hasInvariant =
-    run.receivedAt.get(lastSend.to) !== lastSend.at && [...watchers].some(({ abandon }) => !abandon)
-  if (hasInvariant)
+  const hasInvariant = [...watchers].some(({ method }) => method === 'sim.always')
+  if (hasInvariant && run.receivedAt.get(lastSend.to) !== lastSend.at)
     emitDiagnostic({
       code: 'dropped-work',
       case: 'early-end',

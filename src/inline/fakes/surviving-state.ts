@@ -98,8 +98,10 @@ function createArgumentTest(
   const values = new Set<unknown>(requests.map(({ message }) => Object(message).args))
   for (const value of values)
     if (isObject(value)) for (const child of listChildren(value)) values.add(child)
-  return ({ key, value }) => {
+  return ({ container, key, value }) => {
     const fields = isObject(value) ? [...readEntries(value).values()] : [value]
-    return values.has(key) || fields.some((field) => typeof field === 'string' && values.has(field))
+    // The index of a list equals an id such as '1' only by chance.
+    const hasKey = !Array.isArray(container) && values.has(key)
+    return hasKey || fields.some((field) => typeof field === 'string' && values.has(field))
   }
 }

@@ -223,6 +223,13 @@ describe('a correct test passes', { tags: 'slow' }, () => {
       assert.deepEqual(alerts, [])
     }))
 
+  it('if it has no invariant that its last message could break', () =>
+    run(async (sim) => {
+      sim.node('a', (node) => node.onMessage(() => {}))
+      new Promise(sim.onMessage).then(() => {})
+      sim.send('a', 'stop')
+    }))
+
   it('if it compares two promises', () =>
     run(() => expect(Promise.resolve()).not.toBe(Promise.resolve())))
 })

@@ -41,6 +41,13 @@ test("a library's own counter gets no warning", async () => {
   expect(await listWarnings(body)).toEqual([])
 })
 
+test("a library's own list gets no warning if an id equals an index", async () => {
+  const durations: number[] = []
+  const body = (sim: Sim) =>
+    sim.fake('db', { put: async (_: string) => durations.push(5) > 0 }).put('0')
+  expect(await listWarnings(body)).toEqual([])
+})
+
 test('with deepHash: false, the ids of a fake may come from a counter in a module', async () => {
   let id = 0
   const body = async (sim: Sim) => {
