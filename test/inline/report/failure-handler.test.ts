@@ -7,8 +7,8 @@ import { ms, seconds, serviceFaults } from 'lightcone'
 import { type Sim, simulated } from 'lightcone/inline'
 import { describe, expect, it } from 'vitest'
 import { emptyFolder, inlineProgram } from '../../programs/inline-programs.ts'
+import { runJob } from '../checks/other-code.ts'
 import { catchFailure } from '../run-once.ts'
-import { runJob } from './other-code.ts'
 
 const post = (url: string) =>
   fetch(url, { method: 'POST', signal: AbortSignal.timeout(2_000) }).catch(() => null)
