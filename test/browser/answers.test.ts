@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import type { Browser, BrowserContext } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { BuiltCommand } from '../cli/built-command.ts'
@@ -39,6 +41,9 @@ async function openTab(name: string): Promise<Student> {
 
 const formatProgress = (done: string[], hints = {}) =>
   JSON.stringify({ format: 'lightcone-progress/1', done, hints })
+
+const fillStorage = `for (let size = 2 ** 22, key = 0; size >= 1; )
+  try { localStorage.setItem(key++, 'x'.repeat(size)) } catch { size /= 2 }`
 
 describe('editing', () => {
   test('Start over ends "done", and the answer can be restored after a reload', async () => {
@@ -248,13 +253,45 @@ describe('importing', () => {
     expect(await student.readVersions()).toEqual([unsolved])
   })
 
+  test("a browser's names for a second download are read", async () => {
+    const files = { 'one (1).ts': solved, 'progress(2).json': formatProgress([]) }
+    expect(await student.import(files)).toMatch(/^Imported: time\/one\.\nImported your progress/)
+    expect(await student.countDone()).toBe(1)
+  })
+
+  test('a download has the earlier versions, and an import restores them', async () => {
+    await student.solve('time/one')
+    await student.type(unsolved)
+    await student.solve('time/two')
+    await student.click('Start over')
+    await student.reload('contents')
+    const zip = await student.download()
+    writeFileSync(join(command.folder, 'ann.zip'), zip)
+    const { out } = await command.run(['grade', 'ann.zip', '--course', 'course', '--json'])
+    expect(out).toContain('"passed":false')
+    expect(out).not.toContain('"passed":true')
+
+    await student.page.evaluate('localStorage.clear()')
+    expect(await student.import({ 'a.zip': zip })).toContain(
+      'Imported: time/one.\nRestored under Earlier versions: time/one, time/two.',
+    )
+    expect(await student.countDone()).toBe(0)
+    expect(readZip(await student.download())).toEqual(readZip(zip))
+    await student.open('time/one')
+    expect(await student.readEditor()).toBe(unsolved)
+    expect(await student.readVersions()).toEqual([solved])
+    await student.open('time/two')
+    await student.click('Restore the answer that passed')
+    expect(await student.countDone()).toBe(1)
+  })
+
   test('each unusable file gets its cause, and the others are imported', async () => {
     const status = await student.import({
       'broken.zip': 'not a zip',
       'outer.zip': createZip({ 'inner.zip': '', 'space/two.ts': 'x'.repeat(1_000_001) }),
       'progress.json': '{"done": 3}',
       'two.ts': solved,
-      'one (1).ts': solved,
+      'won.ts': solved,
       'one.ts': solved,
     })
     for (const message of [
@@ -264,7 +301,7 @@ describe('importing', () => {
       'space/two.ts is larger than 1 MB',
       "progress.json cannot be read: expected 'done'",
       'two.ts may be time/two or space/two',
-      'Not named after an exercise of this site: one (1).ts.',
+      'Not named after an exercise of this site: won.ts.',
     ])
       expect(status).toContain(message)
     expect(await student.import({ 'progress.json': formatProgress(['other']) })).toContain(
@@ -274,10 +311,71 @@ describe('importing', () => {
   })
 })
 
-describe('failing storage', () => {
-  const fillStorage = `for (let size = 2 ** 22, key = 0; size >= 1; )
-    try { localStorage.setItem(key++, 'x'.repeat(size)) } catch { size /= 2 }`
+describe('a background check that does not end', () => {
+  const endless = `/(a+)+b/.test('a'.repeat(99))\n${solved}`
 
+  async function importEndless(): Promise<void> {
+    await student.page.clock.install({ time: 0 })
+    await student.page.clock.pauseAt(3_600_000)
+    await student.import({ 'one.ts': endless })
+    await waitForCheck()
+  }
+
+  const waitForCheck = () =>
+    expect
+      .poll(() => student.page.evaluate('Object.keys(sessionStorage).join()'))
+      .toContain('lightcone-attempt:one.ts')
+
+  async function expectNoCheck(tab: Student): Promise<void> {
+    await tab.page.getByText('check of this text has not finished').waitFor()
+    await tab.open('contents')
+    expect(await tab.page.getByText(/^Checking/).count()).toBe(0)
+  }
+
+  test('gives way to the next, and is not repeated', async () => {
+    await student.page.clock.install()
+    await student.import({ 'a.zip': createZip({ 'time/one.ts': endless, 'time/two.ts': solved }) })
+    await waitForCheck()
+    await student.page.clock.fastForward('00:30')
+    expect(await student.countDone()).toBe(1)
+    await student.reload('time/one')
+    await expectNoCheck(student)
+  })
+
+  test('is not repeated after a crash, by any reload or tab', async () => {
+    // A page that crashes gets no event.
+    await student.page.addInitScript(
+      "addEventListener('pagehide', (event) => event.stopImmediatePropagation())",
+    )
+    await importEndless()
+    await student.page.clock.resume()
+    for (let reloads = 0; reloads < 2; reloads++) {
+      await student.reload('time/one')
+      await expectNoCheck(student)
+    }
+    await expectNoCheck(await openTab('time/one'))
+  })
+
+  test('is repeated after a reload only if it had just begun', async () => {
+    await importEndless()
+    await student.page.reload()
+    await waitForCheck()
+    await student.page.clock.fastForward('00:05')
+    await student.page.clock.resume()
+    await student.reload('time/one')
+    await expectNoCheck(student)
+  })
+
+  test('does not begin if a full storage cannot record it', async () => {
+    await student.page.evaluate(fillStorage)
+    await student.import({ 'one.ts': endless })
+    await student.open('time/one')
+    await student.page.getByText('check of this text has not finished').waitFor({ timeout: 20_000 })
+    expect(await student.page.evaluate('sessionStorage.length')).toBe(0)
+  })
+})
+
+describe('failing storage', () => {
   test('if it is full, the page says so, keeps the stored text, and downloads the new one', async () => {
     await student.type(unsolved)
     await student.page.evaluate(fillStorage)

@@ -33,7 +33,9 @@ afterAll(async () => {
 })
 
 async function openExercise(): Promise<Page> {
-  const opened = await (await browser.newContext({ offline: true })).newPage()
+  // Turkish has its own numbers, order and upper case.
+  const host = { locale: 'tr-TR', timezoneId: 'Europe/Berlin' }
+  const opened = await (await browser.newContext({ offline: true, ...host })).newPage()
   await opened.goto(`${pathToFileURL(join(command.folder, 'site/index.html'))}#small/count`)
   return opened
 }

@@ -14,9 +14,13 @@ export interface JudgeFailure {
   readonly judgeError: string
 }
 
-/** Returns a script that sets the global `lightconeAnswer` to the `AnswerModule`. */
+/**
+ * Returns a script that sets the global `lightconeAnswer` to the `AnswerModule`. It also fixes the
+ * locale, which the engine's script must not do: that runs in the course's own page too.
+ */
 export function createAnswerScript({ expression }: CompiledAnswer): string {
-  return nameAnswerScript(`globalThis.lightconeAnswer = ${expression}`, COMPILED_FILE)
+  const script = `lightconeGrader.fixLocale(); globalThis.lightconeAnswer = ${expression}`
+  return nameAnswerScript(script, COMPILED_FILE)
 }
 
 /**

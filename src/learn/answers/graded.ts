@@ -14,6 +14,7 @@ import { type AnswerModule, type Libraries, loadAnswer } from './load-answer.ts'
 
 // biome-ignore lint/performance/noBarrelFile: the sandbox loads this entry point by name.
 export { answerConsole } from '../exercises/answer-output.ts'
+export { fixLocale } from './fixed-locale.ts'
 export { loadAnswer } from './load-answer.ts'
 export { webGlobals } from './web-globals.ts'
 

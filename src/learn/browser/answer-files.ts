@@ -3,22 +3,36 @@
 import { legacyHookDecode } from '@exodus/bytes/encoding-browser.js'
 import { strToU8, unzipSync, zipSync } from 'fflate'
 import { sortBy } from '../../simulator/data/collections.ts'
+import { FILE_BYTES_MAX } from '../answers/answer-limits.ts'
+import {
+  endsIn,
+  findOwners,
+  getAnswerPath,
+  IGNORED_PATH,
+  removeCopyNumber,
+  toMemberPath,
+  ZIP_FILE,
+} from '../answers/answer-paths.ts'
 import { type Progress, progressFormat } from '../exercises/progress.ts'
 import type { AnswerStore } from './storage/answer-store.ts'
+import { type Version, versionReasons } from './storage/stored-format.ts'
 
 const folder = 'lightcone-course'
 const progressFileName = 'progress.json'
-/** The limit of `grade` for an answer. */
-const FILE_BYTES_MAX = 1_000_000
-const ignoredPath = /(?:^|\/)(?:\.[^/.]|node_modules\/|__MACOSX\/)|\/$/
+/**
+ * What follows the exercise in the name of an earlier version: its digest, why it was kept, and when.
+ * `grade` and `learn` read no `.txt` file.
+ */
+const versionSuffix = /-[\da-f]{16}(?:-([a-z-]+)-(\d{1,15}))?\.txt$/i
 
 /** Answers and progress from elsewhere. Of two answers to one exercise, the first is preferred. */
 export interface Work {
   readonly answers: readonly { readonly name: string; readonly text: string }[]
+  readonly versions?: readonly (Version & { readonly name: string })[]
   readonly progress: readonly Pick<Progress, 'done' | 'hints'>[]
 }
 
-/** Zips every answer, including those to exercises that the course has dropped, and the progress. */
+/** Zips the progress and every text, including those of exercises that the course has dropped. */
 export function zipAnswers(store: AnswerStore, names: readonly string[]): Uint8Array<ArrayBuffer> {
   const { storage } = store
   const progress: Progress = {
@@ -28,12 +42,12 @@ export function zipAnswers(store: AnswerStore, names: readonly string[]): Uint8A
   }
   const files = new Map([[progressFileName, `${JSON.stringify(progress, null, 2)}\n`]])
   for (const { name, value } of storage.list('answer'))
-    if (value.text !== null) files.set(`${name}.ts`, value.text)
-  // Versions are private, and are included only if the browser may lose them.
-  if (storage.problem.value !== null)
-    for (const { name, detail, value } of storage.list('version'))
-      if (value.text !== store.getAnswer(name))
-        files.set(`earlier-versions/${name}-${detail}.txt`, value.text)
+    if (value.text !== null) files.set(getAnswerPath({ name }), value.text)
+  for (const { name, detail, value } of storage.list('version')) {
+    const reason = store.hasPassed(name, detail) ? 'passed' : value.reason
+    if (value.text !== store.getAnswer(name))
+      files.set(`earlier-versions/${name}-${detail}-${reason}-${value.at}.txt`, value.text)
+  }
   for (const { detail, value } of storage.list('damaged'))
     files.set(`damaged/${detail}.txt`, value.raw)
   return zipSync(
@@ -52,9 +66,9 @@ export async function readAnswerFiles(
   const problems: string[] = []
   const unknownPaths: string[] = []
   const isWanted = (path: string, size: number) => {
-    if (ignoredPath.test(path)) return false
-    const owners = findOwners(path, names)
-    if (/\.zip$/i.test(path)) problems.push(`${path} is a zip file in a zip file: unpack it first.`)
+    if (IGNORED_PATH.test(path) || path.endsWith('/')) return false
+    const owners = listOwners(path, names)
+    if (ZIP_FILE.test(path)) problems.push(`${path} is a zip file in a zip file: unpack it first.`)
     else if (owners.length === 0 && !isProgress(path)) unknownPaths.push(path)
     else if (owners.length > 1)
       problems.push(`${path} may be ${owners.join(' or ')}: import a zip file with its folder.`)
@@ -64,7 +78,7 @@ export async function readAnswerFiles(
   }
   const files: [path: string, bytes: Uint8Array][] = []
   for (const upload of uploads) {
-    const isZip = /\.zip$/i.test(upload.name)
+    const isZip = ZIP_FILE.test(upload.name)
     try {
       if (!isZip && !isWanted(upload.name, upload.size)) continue
       const bytes = new Uint8Array(await upload.arrayBuffer())
@@ -75,18 +89,22 @@ export async function readAnswerFiles(
     }
   }
   const answers = []
+  const versions = []
   const progress = []
   // A copy in a folder such as `backup` has the longer path.
   for (const [path, bytes] of sortBy(files, ([each]) => each.length)) {
     const text = normalizeText(legacyHookDecode(bytes))
+    const name = listOwners(path, names)[0]!
+    const version = parseVersionPath(path)
     try {
       if (isProgress(path)) progress.push(requireCourse(parseProgress(text), names))
-      else answers.push({ name: findOwners(path, names)[0]!, text })
+      else if (version !== null) versions.push({ ...version, name, text })
+      else answers.push({ name, text })
     } catch (error) {
       problems.push(`${path} cannot be read: ${(error as Error).message}.`)
     }
   }
-  return { answers, progress, problems, unknownPaths }
+  return { answers, versions, progress, problems, unknownPaths }
 }
 
 /** Returns a text as the editor holds it. */
@@ -113,25 +131,29 @@ function requireCourse(progress: Work['progress'][number], names: readonly strin
 }
 
 function unzip(zip: Uint8Array, isWanted: (path: string, size: number) => boolean) {
-  // Some Windows tools separate folders with backslashes.
-  const toPath = (name: string) => name.replaceAll('\\', '/')
   const files = unzipSync(zip, {
-    filter: ({ name, originalSize }) => isWanted(toPath(name), originalSize),
+    filter: ({ name, originalSize }) => isWanted(toMemberPath(name), originalSize),
   })
-  return Object.entries(files).map(([name, bytes]): [string, Uint8Array] => [toPath(name), bytes])
-}
-
-function endsIn(path: string, end: string): boolean {
-  return `/${path}`.toLowerCase().endsWith(`/${end.toLowerCase()}`)
+  return Object.entries(files).map(([name, bytes]): [string, Uint8Array] => [
+    toMemberPath(name),
+    bytes,
+  ])
 }
 
 function isProgress(path: string): boolean {
-  return endsIn(path, progressFileName)
+  return endsIn(removeCopyNumber(path), progressFileName)
 }
 
-/** The exercises that a path ends in: one with its topic, or else all with that file name. */
-function findOwners(path: string, names: readonly string[]): string[] {
-  const matches = names.filter((name) => endsIn(path, `${name.split('/').at(-1)}.ts`))
-  const exact = matches.filter((name) => endsIn(path, `${name}.ts`))
-  return exact.length > 0 ? sortBy(exact, (name) => -name.length).slice(0, 1) : matches
+/** `null` unless the path is that of an earlier version. */
+export function parseVersionPath(path: string): Omit<Version, 'text'> | null {
+  const match = versionSuffix.exec(path)
+  if (match === null) return null
+  const reason = versionReasons.find((each) => each === match[1]) ?? 'imported'
+  return { reason, at: Number(match[2] ?? Date.now()) }
+}
+
+/** The exercises that a file may be an answer to, or an earlier version of. */
+function listOwners(path: string, names: readonly string[]): string[] {
+  const exercises = names.map((name) => ({ name }))
+  return findOwners(path.replace(versionSuffix, '.ts'), exercises).map(({ name }) => name)
 }

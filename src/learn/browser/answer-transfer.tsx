@@ -2,7 +2,7 @@ import { batch } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
-import { readAnswerFiles, type Work, zipAnswers } from './answer-files.ts'
+import { parseVersionPath, readAnswerFiles, type Work, zipAnswers } from './answer-files.ts'
 import type { Classroom } from './classroom.ts'
 import type { ImportOutcome } from './storage/answer-store.ts'
 import { findOtherWork } from './storage/other-work.ts'
@@ -25,7 +25,8 @@ export function AnswerTransfer({ classroom }: { classroom: Classroom }): JSX.Ele
       <h2>Your answers</h2>
       <p>
         {classroom.store.storage.problem.value === null && 'They are saved in this browser. '}
-        Save them as files to hand them in or to continue on another computer.
+        Save them as files, with their earlier versions, to hand them in or to continue on another
+        computer.
       </p>
       <p class="actions">
         <button type="button" onClick={() => setStatus(downloadAnswers(classroom))}>
@@ -36,7 +37,7 @@ export function AnswerTransfer({ classroom }: { classroom: Classroom }): JSX.Ele
           <input
             type="file"
             multiple
-            accept=".zip,.ts,.json"
+            accept=".zip,.ts,.json,.txt"
             onChange={({ currentTarget }) => {
               const files = [...(currentTarget.files ?? [])]
               currentTarget.value = ''
@@ -111,7 +112,10 @@ async function importFiles(classroom: Classroom, files: readonly File[]): Promis
   // A workspace also has project files, which are not worth a message.
   const skipped = unknownPaths.filter(
     (path) =>
-      isEmpty || /\.[cm]?[jt]sx?(\.txt)?$/i.test(path) || files.some(({ name }) => name === path),
+      isEmpty ||
+      parseVersionPath(path) !== null ||
+      /\.[cm]?[jt]sx?(\.txt)?$/i.test(path) ||
+      files.some(({ name }) => name === path),
   )
   if (isEmpty)
     messages.push(
@@ -127,7 +131,7 @@ async function importFiles(classroom: Classroom, files: readonly File[]): Promis
 }
 
 /** Returns messages that say what became of each answer. */
-function importWork(classroom: Classroom, { answers, progress }: Work): string[] {
+function importWork(classroom: Classroom, { answers, versions = [], progress }: Work): string[] {
   const { store } = classroom
   const outcomes = new Map<string, ImportOutcome>()
   batch(() => {
@@ -136,10 +140,16 @@ function importWork(classroom: Classroom, { answers, progress }: Work): string[]
       if (!isOtherCopy) outcomes.set(name, store.importAnswer(name, text))
       else if (store.isNew(name, text)) store.storage.keepVersion(name, text, 'imported')
     }
+    for (const { name, ...version } of versions) store.importVersion(name, version)
     for (const each of progress) store.importProgress(each)
   })
   const messages = Object.entries(outcomeLabels).flatMap(([outcome, label]) =>
     listTitles(classroom, label, (name) => outcomes.get(name) === outcome),
+  )
+  messages.push(
+    ...listTitles(classroom, 'Restored under Earlier versions', (name) =>
+      versions.some((version) => version.name === name),
+    ),
   )
   if (progress.length === 0) return messages
   return [

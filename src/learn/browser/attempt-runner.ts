@@ -23,11 +23,11 @@ export class AttemptRunner {
 
   async run(request: AttemptRequest): Promise<BrowserAttempt> {
     this.stop()
-    if (takeCrash(request)) return createFailedAttempt(CRASHED)
+    if (takeCrash(request)) return createUnfinishedAttempt(CRASHED)
     const starting = this.nextWorker ?? startWorker()
     this.nextWorker = null
     const finishing = new Promise<BrowserAttempt>((resolve) => {
-      const fail = (found: string) => resolve(createFailedAttempt(found))
+      const fail = (found: string) => resolve(createUnfinishedAttempt(found))
       this.stop = () => fail('It was stopped.')
       starting.then(
         (worker) => {
@@ -54,12 +54,22 @@ export class AttemptRunner {
   }
 }
 
-async function startWorker(): Promise<Worker> {
+function createUnfinishedAttempt(found: string): BrowserAttempt {
+  return { ...createFailedAttempt(found), isUnfinished: true }
+}
+
+/** @throws Error if a chunk cannot be loaded. */
+export async function loadRuntime(): Promise<Runtime> {
   const [engine, rest] = await Promise.all([
     loadChunk<string>('engine'),
     loadChunk<Omit<Runtime, 'engine'>>('compiler'),
   ])
+  return { ...rest, engine }
+}
+
+async function startWorker(): Promise<Worker> {
+  const runtime = await loadRuntime()
   const worker = new AttemptWorker()
-  worker.postMessage({ ...rest, engine } satisfies Runtime)
+  worker.postMessage(runtime)
   return worker
 }

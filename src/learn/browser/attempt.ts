@@ -6,6 +6,8 @@ import type { Judge } from '../exercises/judge.ts'
 export interface BrowserAttempt extends Attempt {
   /** The compiled answer; `null` if it has a syntax error. */
   readonly script: string | null
+  /** The attempt was stopped, or ended its worker or its tab. */
+  readonly isUnfinished?: true
 }
 
 /** What a worker loads before an attempt. All but `engine` is the chunk `compiler`. */

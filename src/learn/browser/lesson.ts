@@ -72,6 +72,7 @@ export function createLesson(
     try {
       const result = await checkAnswer(attemptRunner, name, exercise, checked)
       if (result.verdict.passed) store.recordPass(name, checked)
+      if (!result.isUnfinished) store.clearUnfinished(name, checked)
       if (runNumber === runCount) latest.value = { text: checked, attempt: result }
     } finally {
       if (runNumber === runCount) isRunning.value = false

@@ -61,15 +61,24 @@ export function VersionList({
   )
 }
 
-/** Explains why an exercise that was solved is not done, and offers the text that passed. */
+/** Explains why an exercise that was solved or imported is not done, and offers the text that passed. */
 export function UnpassedNote({ store, lesson }: VersionProps): JSX.Element | null {
   const { name } = lesson
-  if (lesson.isDone.value || !store.wasSolved(name)) return null
+  if (lesson.isDone.value) return null
+  const isUnfinished = store.isUnfinished(name)
+  if (!isUnfinished && !store.wasSolved(name)) return null
   if (store.needsCheck(name)) return <p class="running">Checking this answer …</p>
-  const passed = store.listVersions(name).find(({ hasPassed }) => hasPassed)
+  const versions = store.listVersions(name)
+  const passed =
+    versions.find(({ hasPassed }) => hasPassed) ??
+    versions.find(({ reason }) => reason === 'passed')
   return (
     <p class="answer-notice">
-      <span>You solved this before, but the text above has not passed.</span>
+      <span>
+        {isUnfinished
+          ? 'The automatic check of this text has not finished. Press Run to check it.'
+          : 'You solved this before, but the text above has not passed.'}
+      </span>
       {passed && (
         <button type="button" onClick={() => lesson.restore(passed.text)}>
           Restore the answer that passed

@@ -18,11 +18,6 @@ import { hasRegion, replaceRegions, stripRegionMarkers } from './regions.ts'
 /** The source files of an answer, by relative path. An exercise's answer has only the entry. */
 export type AnswerFiles = Readonly<Record<string, string>>
 
-/** Returns where a student's folder has the file with an answer's exports. */
-export function getAnswerPath({ name, isLab }: Pick<ExerciseFolder, 'name' | 'isLab'>): string {
-  return isLab ? `${name}/${ENTRY_FILE}` : `${name}.ts`
-}
-
 /**
  * Reads a source file with Unix line ends. Returns `null` for anything but a regular file: a link
  * in a submission could point to the teacher's solution. A file that is too large has

@@ -10,6 +10,7 @@ import {
   EXTERNAL_MODULE,
   ONLY_LABS_RUN_PROGRAMS,
 } from '../answers/answer-expression.ts'
+import { getAnswerPath } from '../answers/answer-paths.ts'
 import {
   createAnswerScript,
   createGradingScript,
@@ -21,7 +22,7 @@ import { describeError } from '../exercises/answer-errors.ts'
 import type { Attempt, Exercise, Grading } from '../exercises/exercise.ts'
 import { createFailure } from '../exercises/failing-run.ts'
 import { combineParts } from '../exercises/lab.ts'
-import { type AnswerFiles, type ExerciseFolder, getAnswerPath } from './exercise-folder.ts'
+import type { AnswerFiles, ExerciseFolder } from './exercise-folder.ts'
 import { GraderError, ScriptSyntaxError } from './sandbox.ts'
 import { bundleJudge } from './sandbox-bundles.ts'
 import type { SandboxPool } from './sandbox-pool.ts'

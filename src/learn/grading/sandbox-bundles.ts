@@ -33,11 +33,11 @@ export async function bundleEngine({ minify = false, runsPrograms = false } = {}
         `import * as module${index} from ${JSON.stringify(resolveLibraryModule(name))}`,
     ),
     `const lightconeModules = Object.freeze({ ${modules.map(([id], index) => `${JSON.stringify(id)}: module${index}`).join(', ')} })`,
-    `import { answerConsole, gradeToJson, loadAnswer, webGlobals } from ${JSON.stringify(resolveLibraryModule('learn/answers/graded'))}`,
+    `import { answerConsole, fixLocale, gradeToJson, loadAnswer, webGlobals } from ${JSON.stringify(resolveLibraryModule('learn/answers/graded'))}`,
     `import * as engine from ${JSON.stringify(resolveLibraryModule('engine'))}`,
     `import { liveScenario } from ${JSON.stringify(resolveLibraryModule('explore/recording/live-scenario'))}`,
     'const libraries = { engine, entryPoints: lightconeModules }',
-    'const lightconeGrader = Object.freeze({ gradeToJson: gradeToJson.bind(null, libraries), loadAnswer: loadAnswer.bind(null, libraries), liveScenario })',
+    'const lightconeGrader = Object.freeze({ gradeToJson: gradeToJson.bind(null, libraries), loadAnswer: loadAnswer.bind(null, libraries), fixLocale, liveScenario })',
     'Object.assign(globalThis, { lightconeModules, lightconeGrader, console: answerConsole })',
     'for (const [name, value] of Object.entries(webGlobals)) globalThis[name] ??= value',
   ].join('\n')

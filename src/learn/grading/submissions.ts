@@ -5,9 +5,10 @@ import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { ENTRY_FILE } from '../answers/answer-expression.ts'
 import { OVERSIZED_TEXT } from '../answers/answer-limits.ts'
+import { findOwners, getAnswerPath, IGNORED_PATH, ZIP_FILE } from '../answers/answer-paths.ts'
 import type { CourseFolder } from './course-folder.ts'
-import { type AnswerFiles, type ExerciseFolder, getAnswerPath } from './exercise-folder.ts'
-import { IGNORED_PATH, SOURCE_FILE, Uploads, ZIP_FILE } from './uploads.ts'
+import type { AnswerFiles, ExerciseFolder } from './exercise-folder.ts'
+import { SOURCE_FILE, Uploads } from './uploads.ts'
 import { WORKSPACE_FOLDER } from './workspace.ts'
 
 const LISTED_PATHS_MAX = 10
@@ -130,9 +131,6 @@ function formatPaths(paths: readonly string[]): string {
 
 /** Returns the exercise that a path ends in, with its topic or, if that is unambiguous, without. */
 function findOwner(path: string, { exercises }: CourseFolder): ExerciseFolder | undefined {
-  const endsIn = (end: string) => `/${path}`.toLowerCase().endsWith(`/${end.toLowerCase()}`)
-  const matches = exercises.filter(({ name, isLab }) =>
-    endsIn(getAnswerPath({ name: basename(name), isLab })),
-  )
-  return matches.length === 1 ? matches[0] : matches.find((one) => endsIn(getAnswerPath(one)))
+  const owners = findOwners(path, exercises)
+  return owners.length === 1 ? owners[0] : undefined
 }

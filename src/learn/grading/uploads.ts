@@ -4,11 +4,10 @@ import { unzipSync } from 'fflate'
 import { decodeBytes } from '../../corpus/text-file.ts'
 import { groupBy, sumBy } from '../../simulator/data/collections.ts'
 import { FILE_BYTES_MAX, OVERSIZED_TEXT } from '../answers/answer-limits.ts'
+import { IGNORED_PATH, toMemberPath, ZIP_FILE } from '../answers/answer-paths.ts'
 import { toError } from './grader.ts'
 
 export const SOURCE_FILE = /\.[jt]s$/i
-export const ZIP_FILE = /\.zip$/i
-export const IGNORED_PATH = /(?:^|\/)(?:\.[^/.]|node_modules(?:\/|$)|__MACOSX)/
 /** Files that may hold an answer, but not in a form that is read. */
 const UNSUPPORTED_FILE = /\.(?:zip|tar|t?gz|rar|7z|[cm]ts|tsx|ts\.txt)$/i
 /** The most that is read of one student's files for one exercise. */
@@ -100,8 +99,7 @@ export class Uploads {
   private visitZip(file: string, prefix: string): void {
     unzipSync(readFileSync(file), {
       filter: ({ name: member, size, originalSize, compression }) => {
-        // Some Windows tools separate folders with backslashes.
-        const path = member.replaceAll('\\', '/')
+        const path = toMemberPath(member)
         if (!IGNORED_PATH.test(path))
           this.add(prefix + path, { size: compression === 0 ? size : originalSize, file, member })
         return false

@@ -2,6 +2,7 @@
 // process's monotonic clock, and `blockedTime` the time it has spent in synchronous calls during
 // this event.
 
+import { defineUtcMethods, parseInUtc, toUtcArgument } from '../../simulator/data/dates.ts'
 import { epoch } from '../../simulator/kernel/epoch.ts'
 import { currentProcess, isInProcess, perProcess } from '../emulated-process.ts'
 
@@ -26,63 +27,14 @@ export function hrtime([seconds, nanos]: readonly [number, number] = [0, 0]): [n
 }
 hrtime.bigint = (): bigint => BigInt(currentProcess().countClockRead().steadyNow) * 1_000n
 
-/**
- * `Date.parse`, except that a time without a zone is read as UTC instead of in the real machine's
- * zone.
- */
 function parse(value: unknown): number {
-  const text = String(value).trim()
-  if (
-    /^[+-]?\d{4,6}(-\d\d){0,2}$|(\dZ|:\d\d(\.\d+)? ?[+-]\d\d:?\d\d)$|\b(GMT|UTC?|[ECMP][SD]T)\b/i.test(
-      text,
-    )
-  )
-    return NodeDate.parse(text)
-  return NodeDate.parse(/\dT\d/.test(text) ? `${text}Z` : `${text} UTC`)
+  return parseInUtc(value, NodeDate.parse)
 }
 
 /** A `Date` whose local time zone is UTC and whose default locale is en-US. */
-class UtcDate extends NodeDate {
-  override getTimezoneOffset(): number {
-    return 0
-  }
-
-  getYear(): number {
-    return this.getUTCFullYear() - 1_900
-  }
-
-  override toDateString(): string {
-    return this.toUTCString().replace(/^(\w+), (\d+) (\w+) (\S+).*/, '$1 $3 $2 $4')
-  }
-
-  override toTimeString(): string {
-    return this.toUTCString().replace(/.* (\S+) GMT/, '$1 GMT+0000 (Coordinated Universal Time)')
-  }
-
-  override toString(): string {
-    return Number.isNaN(this.getTime())
-      ? 'Invalid Date'
-      : `${this.toDateString()} ${this.toTimeString()}`
-  }
-}
+class UtcDate extends NodeDate {}
 Object.defineProperty(UtcDate, 'name', { value: 'Date' })
-
-for (const name of Object.getOwnPropertyNames(NodeDate.prototype)) {
-  const method = Reflect.get(NodeDate.prototype, name)
-  const replace = (local: string, value: unknown) =>
-    Object.defineProperty(UtcDate.prototype, local, { value, writable: true, configurable: true })
-  if (/^[gs]etUTC/.test(name)) replace(name.replace('UTC', ''), method)
-  if (name.startsWith('toLocale'))
-    replace(name, function (this: Date, locale = 'en-US', options?: Intl.DateTimeFormatOptions) {
-      return method.call(this, locale, { ...options, timeZone: options?.timeZone ?? 'UTC' })
-    })
-}
-
-function parseDateArgs(args: unknown[]): unknown {
-  if (args.length === 0) return now()
-  if (args.length > 1) return Reflect.apply(NodeDate.UTC, null, args)
-  return typeof args[0] === 'string' ? parse(args[0]) : args[0]
-}
+defineUtcMethods(UtcDate.prototype)
 
 export function createDate(time: number): Date {
   return new UtcDate(time)
@@ -94,7 +46,7 @@ export const getDateClass = perProcess(() => {
     if (new.target === undefined) return createDate(now()).toString()
     return Reflect.construct(
       NodeDate,
-      [parseDateArgs(args)],
+      [args.length === 0 ? now() : toUtcArgument(args, NodeDate)],
       new.target === ProcessDate ? UtcDate : new.target,
     )
   }

@@ -61,6 +61,41 @@ const globals: VerdictRow[] = [
   ],
 ]
 
+const inEnglish = [
+  "(1234.5).toLocaleString() === '1,234.5'",
+  "(1234.5).toLocaleString('xx') === '1,234.5'",
+  "(1234.5).toLocaleString('de') === '1.234,5'",
+  "[1234n].toLocaleString() === '1,234'",
+  "'ç'.localeCompare('cz') < 0",
+  "'i'.toLocaleUpperCase() === 'I'",
+  "new Intl.Collator().compare('ç', 'cz') < 0",
+  "Intl.NumberFormat([]).format(0.5) === '0.5'",
+  "new Intl.ListFormat().format(['a', 'b']) === 'a and b'",
+  'new Intl.PluralRules().constructor === Intl.PluralRules',
+].join(' && ')
+
+const inUtc = [
+  'new Date(0).getHours() === 0',
+  'new Date(0).getTimezoneOffset() === 0',
+  'new Date(0).setHours(1) === 3_600_000',
+  'new Date(1970, 0, 1).getTime() === 0',
+  "new Date('1970-01-01T00:00').getTime() === 0",
+  "Date.parse('Jan 1 1970') === 0",
+  "Date.parse('1970-01-01T01:00+01:00') === 0",
+  "String(new Date(0)) === 'Thu Jan 01 1970 00:00:00 GMT+0000 (Coordinated Universal Time)'",
+  'structuredClone(new Date(0)).getHours() === 0',
+  'new (class extends Date {})(1970, 0) instanceof Date',
+  "new Date(-1).toLocaleDateString() === '12/31/1969'",
+  "new Intl.DateTimeFormat().format(-1) === '12/31/1969'",
+  "new Date(-1).toLocaleDateString(undefined, { timeZone: 'Asia/Tokyo' }) === '1/1/1970'",
+].join(' && ')
+
+const host: VerdictRow[] = [
+  ['the locale', asserting(`atTop && ${inEnglish}`, `const atTop = ${inEnglish}`)],
+  ['the time zone', asserting(`atTop && ${inUtc}`, `const atTop = ${inUtc}`)],
+  ['the current time', inHandler('new Date()'), 'use ctx.now'],
+]
+
 const syntax: VerdictRow[] = [
   [
     'namespace',
@@ -199,4 +234,4 @@ const limits: VerdictRow[] = [
   ],
 ]
 
-export const verdictTable: readonly VerdictRow[] = [...globals, ...syntax, ...limits]
+export const verdictTable: readonly VerdictRow[] = [...globals, ...host, ...syntax, ...limits]

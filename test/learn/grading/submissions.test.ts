@@ -35,6 +35,7 @@ function read(folder: string, only = exercise, options = {}) {
 
 it('finds an answer that is flat, nested, zipped or in a linked folder', () => {
   const folder = write({
+    'again/count (1).ts': 'mine',
     'flat/Count.ts': 'mine',
     'inner/upload.zip': zip('work\\small\\count.ts'),
     'nested/homework/1/small/count.ts': 'mine',
@@ -43,7 +44,7 @@ it('finds an answer that is flat, nested, zipped or in a linked folder', () => {
     'zipped.zip': zip('zipped/small/count.ts'),
   })
   symlinkSync(write({ 'small/count.ts': 'mine' }), join(folder, 'linked'), 'junction')
-  const students = ['flat', 'inner', 'linked', 'nested', 'starter', 'zipped']
+  const students = ['again', 'flat', 'inner', 'linked', 'nested', 'starter', 'zipped']
   expect(read(folder).rows).toEqual(
     students.map((student) => ({ student, answer: 'mine', warnings: '' })),
   )
@@ -54,7 +55,7 @@ it('names every student and file that it cannot grade', { tags: 'posix' }, () =>
   const folder = write({
     'ann/count.ts': 'first',
     'ann/old/count.ts': 'second',
-    'ben/count (1).ts': 'mine',
+    'ben/count copy.ts': 'mine',
     'cam.zip': 'not an archive',
     'dee/work.tar.gz': '',
     'eve/notes.txt': '',
@@ -69,7 +70,7 @@ it('names every student and file that it cannot grade', { tags: 'posix' }, () =>
   expect(read(folder)).toEqual({
     rows: [
       row('ann', 'old/count.ts', 'first'),
-      row('ben', 'count (1).ts'),
+      row('ben', 'count copy.ts'),
       row('cam', 'cannot read'),
       row('dee', 'work.tar.gz'),
       row('eve', 'link'),

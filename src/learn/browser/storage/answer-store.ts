@@ -21,6 +21,8 @@ export class AnswerStore {
   private readonly exercises: ReadonlyMap<string, ListedExercise>
   /** Not stored: the cause may be a lost connection, so the next visit checks these texts again. */
   private readonly failures = signal<readonly string[]>([])
+  /** The exercise and digest of this tab's background check. */
+  private readonly checking = signal<string | null>(null)
   /** Saves hashing every answer at each key press. */
   private readonly digests = new WeakMap<object, string>()
 
@@ -53,6 +55,14 @@ export class AnswerStore {
     if (isSolved) return 'set-aside'
     this.replaceAnswer(name, text, 'before-import')
     return answer === null ? 'added' : 'replaced'
+  }
+
+  /** A version that passed elsewhere unlocks the discussion, and is checked once it is restored. */
+  importVersion(name: string, version: Version): void {
+    if (version.reason === 'passed') this.storage.set('solved', name, true)
+    const digest = digestText(version.text)
+    if (this.storage.get('version', name, digest) === undefined)
+      this.storage.set('version', name, version, digest)
   }
 
   /** `done` does not say which text passed, so it only unlocks the discussions. */
@@ -97,8 +107,34 @@ export class AnswerStore {
   needsCheck(name: string): boolean {
     const digest = this.digestAnswer(name)
     if (digest === null || this.hasPassed(name, digest)) return false
-    if (this.failures.value.includes(name + digest)) return false
+    if (this.failures.value.includes(name + digest) || this.isUnfinished(name)) return false
     return this.storage.get('version', name, digest) !== undefined
+  }
+
+  /** Whether a background check of the answer has not ended, other than the one that this tab runs. */
+  isUnfinished(name: string): boolean {
+    const digest = this.digestAnswer(name)
+    if (digest === null || this.checking.value === name + digest) return false
+    return this.storage.get('unfinished', name, digest) === true
+  }
+
+  /** Runs a background check. Its text stays unfinished, in every tab, until `clearUnfinished`. */
+  async trackCheck(name: string, text: string, check: () => Promise<void>): Promise<void> {
+    const digest = digestText(text)
+    this.checking.value = name + digest
+    this.storage.set('unfinished', name, true, digest)
+    try {
+      // Without the stored mark, a check that ends the tab would end the next one too.
+      if (this.storage.problem.value !== 'full') await check()
+    } finally {
+      this.checking.value = null
+    }
+  }
+
+  clearUnfinished(name: string, text: string): void {
+    const digest = digestText(text)
+    if (this.storage.get('unfinished', name, digest))
+      this.storage.set('unfinished', name, false, digest)
   }
 
   recordPass(name: string, text: string): void {
@@ -121,7 +157,7 @@ export class AnswerStore {
     if (count > this.countHints(name)) this.storage.set('hints', name, count)
   }
 
-  private hasPassed(name: string, digest: string): boolean {
+  hasPassed(name: string, digest: string): boolean {
     return this.storage.get('passed', name, this.formatPassDetail(name, digest)) === true
   }
 

@@ -6,14 +6,17 @@
 const keyPrefix = 'lightcone-answers/1 '
 
 /** Why a version of an answer was kept. */
-export type VersionReason =
-  | 'passed'
-  | 'imported'
-  | 'before-import'
-  | 'before-start-over'
-  | 'before-restore'
-  | 'before-deletion'
-  | 'other-tab'
+export const versionReasons = [
+  'passed',
+  'imported',
+  'before-import',
+  'before-start-over',
+  'before-restore',
+  'before-deletion',
+  'other-tab',
+] as const
+
+export type VersionReason = (typeof versionReasons)[number]
 
 export interface Version {
   readonly text: string
@@ -30,6 +33,8 @@ export interface StoredValues {
   readonly version: Version
   /** The key's `detail` has the digests of a text and of the grader that passed it. */
   readonly passed: boolean
+  /** Whether a background check has begun and not ended. The key's `detail` is the text's digest. */
+  readonly unfinished: boolean
   /** Whether any text has ever passed. */
   readonly solved: boolean
   readonly hints: number
@@ -65,6 +70,7 @@ const validators: Record<Kind, (value: Record<string, unknown>) => boolean> = {
   answer: ({ text }) => text === null || isText(text),
   version: ({ text, reason, at }) => isText(text) && isText(reason) && Number.isFinite(at),
   passed: (value) => typeof value === 'boolean',
+  unfinished: (value) => typeof value === 'boolean',
   solved: (value) => typeof value === 'boolean',
   hints: (value) => Number.isInteger(value) && Number(value) >= 0,
   site: ({ id, title, exercises, at }) =>
