@@ -5,6 +5,7 @@
 import { fromKeys } from '../simulator/data/collections.ts'
 import { DiagnosticSet } from '../simulator/kernel/diagnostics.ts'
 import { HandlerCoverage } from '../simulator/node/own-handlers.ts'
+import { watchPartialResults } from '../simulator/node/step.ts'
 import { showsSharedObject } from '../simulator/simulation/isolation/shared-objects.ts'
 import { type Plan, planOf, type Seed } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
@@ -311,7 +312,11 @@ export class Campaign implements CampaignResult {
     const { scenario, shown } = this
     const isChecked = this.checkedRuns.includesSeed(plan.seed)
     const checks = this.selectChecks(isChecked)
-    const run = this.execute({ plan, ...checks }, 'seed')
+    const resultPaths = new Set<string>()
+    const run = watchPartialResults(
+      ({ path }) => resultPaths.add(path),
+      () => this.execute({ plan, ...checks }, 'seed'),
+    )
     this.handlers.declare(applyParameters(scenario, plan.parameters))
     // Count each expected violation once, because building its message can take longer than the run.
     const violations = run.violations.filter(
@@ -326,7 +331,8 @@ export class Campaign implements CampaignResult {
         checks,
         createRepetition(scenario, run.plan),
       )
-    if (batch.failed === 0 && !this.checksOnlySample) this.checkedRuns.compareIfFirst(run)
+    if (batch.failed === 0 && !this.checksOnlySample)
+      this.checkedRuns.compareIfFirst(run, resultPaths)
     const isCompared = this.seedsToCompare-- > 0 && batch.failed === 0
     const departures = isCompared && { departures: countDepartures(scenario, run, this.vitals) }
     this.add(departures ? { ...batch, ...departures } : batch, run, 'seed')

@@ -6,8 +6,8 @@
 // `MutationFilter`, and is checked unless the filter clears it. After the diagnostic
 // `shared-object`, all runs are checked.
 //
-// The first seed, and the first that duplicates each type of message, are also compared with their
-// repetitions; see `repeated-runs.ts`.
+// Some seeds are also compared with their repetitions (see `repeated-runs.ts`): the first, the first
+// that duplicates each type of message, and the first in which a handler returns certain fields.
 
 import { hashText } from '../simulator/kernel/text-hash.ts'
 import { skipFirstRunCheck } from '../simulator/simulation/isolation/isolation-checks.ts'
@@ -112,18 +112,20 @@ export class CheckedRuns {
 
   /**
    * Adds the run of a seed that did not fail, and compares it if it is the first, or the first to
-   * duplicate some type of message.
+   * duplicate some type of message or to take one of `resultPaths`.
+   * @param resultPaths Those that `watchPartialResults` reported in the run.
    * @throws UsageError if a repetition differs.
    */
-  compareIfFirst(run: Run): void {
+  compareIfFirst(run: Run, resultPaths: ReadonlySet<string>): void {
     const id = run.plan.seed
     const isFirst = id === this.firstSeed && !this.hasComparedFirstSeed
     this.hasComparedFirstSeed ||= isFirst
     const { messages, faults } = run.stats
-    if (!isFirst && !faults.duplication) return
+    if (!isFirst && !faults.duplication && resultPaths.size === 0) return
     const paths = Object.keys(messages)
       .filter((type) => messages[type]!.duplicated > 0)
       .map((type) => `duplicate ${type}`)
+      .concat(...resultPaths)
     // Even a part compares the first seed, because only its own thread has seen its first run.
     if (this.add({ id, isChecked: isFirst, paths, repetition: 'compare' }) || isFirst)
       compareWithRepetitions(this.scenario, run, this.vitals)

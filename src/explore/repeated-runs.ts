@@ -2,11 +2,14 @@
 // states, and the comparison of a received object by identity. A run that has passed is repeated
 // twice with the deep hash, the second time with copied messages. A variable that keeps changing, or
 // an identity, makes the two differ. A variable that is set once makes them differ from the run.
-// The first repetition also checks the properties' memories; see `memory-guard.ts`.
+// The first repetition also checks the properties' memories; see `memory-guard.ts`. If a handler
+// returns some fields of its state in it, `result-guard.ts` decides whether that is a lost update.
 
 import { ValueHash } from '../simulator/data/value-hash.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
+import { watchPartialResults } from '../simulator/node/step.ts'
 import { withMemoryGuard } from '../simulator/simulation/isolation/memory-guard.ts'
+import { checkPartialResults } from '../simulator/simulation/isolation/result-guard.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../simulator/simulation/simulate.ts'
@@ -19,7 +22,8 @@ const repeatedEventsMax = 50_000
  * Does nothing if the run has real code or an external program. Those get copies of their messages,
  * and may put data into them that no seed decides.
  * @param vitals Progress counters shared with a watchdog thread.
- * @throws UsageError if a repetition differs, or a node changes the memory of a property.
+ * @throws UsageError if a repetition differs, a node changes the memory of a property, or a handler
+ *   returns an update.
  */
 export function compareWithRepetitions(declared: Scenario, run: Run, vitals?: Int32Array): void {
   const { plan } = run
@@ -32,8 +36,18 @@ export function compareWithRepetitions(declared: Scenario, run: Run, vitals?: In
     simulate(subject, { plan, messages, deepHash: 'exact', ...(vitals && { vitals }) })
 
   const outcome = isWhole && hashOutcome(run)
-  const repeated = repeat({ ...limited, holds: scenario.holds.map(withMemoryGuard) }, 'trusted')
+  let hasPartialResult = false
+  const repeated = watchPartialResults(
+    () => {
+      hasPartialResult = true
+    },
+    () => repeat({ ...limited, holds: scenario.holds.map(withMemoryGuard) }, 'trusted'),
+  )
   if (isWhole && hashOutcome(repeated) !== outcome) throw createVariableError(run)
+  if (hasPartialResult)
+    checkPartialResults((interceptor) =>
+      simulate(limited, { plan, messages: 'trusted', interceptor, ...(vitals && { vitals }) }),
+    )
   // Properties may compare by identity, and must not end these runs.
   const unchecked = { ...limited, holds: [], violates: [], reaches: [] }
   const copy = (subject: Scenario) => repeat(subject, 'copied').hash

@@ -233,6 +233,54 @@ describe("a property's memory", () => {
   })
 })
 
+describe('a returned record with only fields of the state', () => {
+  const newState = 'returned a new state'
+  /** The handler gets 40 messages, in the runs in which `isReached` says so. */
+  function returning(handler, isReached = (_ctx) => true) {
+    const node = defineNode('node', {
+      initial: () => ({ count: 0, queue: Array.from({ length: 40 }, () => ({ count: 5 })) }),
+      boot(_state, ctx) {
+        if (isReached(ctx))
+          for (let count = 1; count <= 40; count++)
+            ctx.send(ctx.self, { type: 'go', job: { count } })
+      },
+      on: { go: handler },
+    })
+    const holds = [always('counts', node, ([{ count }]) => count >= 0)]
+    return scenario({ title: 'Jobs', nodes: { n1: node() }, until: seconds(1), holds })
+  }
+  const count = (state) => ({ count: state.count + 1 })
+
+  it.each([
+    ['a changed field', count],
+    ['a changed list', (state) => ({ queue: [...state.queue, 1] })],
+    [
+      'new after a removed item',
+      (state) => (state.queue.length > 38 ? state.queue.pop() : count(state)),
+    ],
+  ])('is refused if it is %s', (_what, handler) => {
+    expect(() => run(returning(handler))).toThrow(newState)
+  })
+
+  it.each([
+    ['a removed item', (state) => state.queue.shift()],
+    ['an assigned item', (state) => (state.queue[0] = { count: 7 })],
+    ['part of the message', (_state, { job }) => job],
+  ])('is ignored if it is %s', (_what, handler) => {
+    expect(run(returning(handler)).failures).toEqual([])
+  })
+
+  it('is refused in the first seed that returns it', () => {
+    const subject = returning(count, (ctx) => ctx.random.int(0, 9) === 0)
+    expect(run(subject, 1).failures).toEqual([])
+    expect(() => run(subject, 60)).toThrow(newState)
+  })
+
+  it("is ignored under the grader's policy", () => {
+    expect(run(returning(count), 3, { checksOnlySample: true }).failures).toEqual([])
+  })
+})
+
 it('the command line refuses both, with threads and in a shard', { tags: 'slow' }, async () => {
   const command = new BuiltCommand()
   const write = (name, handler) =>

@@ -104,10 +104,37 @@ export function checkResult(definition: NodeDefinition, state: object, result: u
       `Expected the handlers of the node '${kind}' to be synchronous, but one returned a promise; drop async and await, and use ctx.after, or defineProgram, whose run waits with yield*.`,
     )
   }
-  if (isNewState(state as State, result as State))
-    throw new UsageError(
-      `Expected the handlers of the node '${kind}' to mutate their state, but one returned a new state, which is ignored: ${formatValue(result)}; assign to its fields instead, as in state.count += 1. If it is an item that the handler has removed, do not return it.`,
-    )
+  checkReturnedFields(kind, state as State, result as State)
+}
+
+/** A returned record with only fields of the state, which may be an update or a removed item. */
+interface PartialResult {
+  readonly kind: string
+  readonly result: object
+  /** The same for results of one kind of node that have the same fields. */
+  readonly path: string
+}
+
+let onPartialResult: ((partial: PartialResult) => void) | null = null
+
+/** Reports the results during `run` that `checkResult` cannot decide; see `result-guard.ts`. */
+export function watchPartialResults<T>(
+  listener: (partial: PartialResult) => void,
+  run: () => T,
+): T {
+  const outer = onPartialResult
+  onPartialResult = listener
+  try {
+    return run()
+  } finally {
+    onPartialResult = outer
+  }
+}
+
+export function createNewStateError(kind: string, result: object): UsageError {
+  return new UsageError(
+    `Expected the handlers of the node '${kind}' to mutate their state, but one returned a new state, which is ignored: ${formatValue(result)}; assign to its fields instead, as in state.count += 1.`,
+  )
 }
 
 function isGenerator(value: unknown): boolean {
@@ -123,18 +150,22 @@ export function isThenable(value: unknown): boolean {
   return isObject(value) && typeof (value as { readonly then?: unknown }).then === 'function'
 }
 
-/** Whether a handler's result is an updated copy of the state, or of some of its fields. */
-function isNewState(state: State, result: State): boolean {
-  if (classify(result) !== 'record') return false
+/** @throws UsageError if a handler's result is an updated copy of the state, or of some fields. */
+function checkReturnedFields(kind: string, state: State, result: State): void {
+  if (classify(result) !== 'record') return
   // Probably a message that the handler sent or received; these often share fields with the state.
-  if (typeof result.type === 'string' && !('type' in state)) return false
+  if (typeof result.type === 'string' && !('type' in state)) return
   const fields = Object.keys(state)
   const returned = Object.keys(result)
   const isWhole = fields.length > 0 && fields.every((field) => field in result)
-  const isPartial = returned.every((field) => field in state)
-  if (!isWhole && !isPartial) return false
-  if (returned.every((field) => Object.is(result[field], state[field]))) return false
-  return findUnsupported(state, (part) => (part === result ? 'the result' : null)) === null
+  if (!isWhole && !returned.every((field) => field in state)) return
+  if (returned.every((field) => Object.is(result[field], state[field]))) return
+  const mayHaveHeldIt = fields.some(
+    (field) => state[field] === undefined || typeof state[field] === 'object',
+  )
+  if (!isWhole && mayHaveHeldIt)
+    onPartialResult?.({ kind, result, path: `result ${kind} ${returned.join()}` })
+  else if (!isStored(state, result)) throw createNewStateError(kind, result)
 }
 
 /**

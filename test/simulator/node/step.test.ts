@@ -59,15 +59,13 @@ function refusalOfHandler(initial, handler) {
 
 describe('the result of a handler', () => {
   const counter = () => ({ count: 0 })
-  const lists = () => ({ count: 0, queue: [{ id: 1, count: 5 }], last: { count: 1 } })
+  const lists = () => ({ count: 0, queue: [{ count: 5 }], last: { count: 1 } })
 
   it.each([
     ['a copy of the state', lists, (state) => ({ ...state, count: 1 })],
     ['a copy with a new field', lists, (state) => ({ ...state, extra: 1 })],
     ['a deep copy', lists, (state) => Object.assign(structuredClone(state), { count: 1 })],
     ['the changed fields', counter, (state) => ({ count: state.count + 1 })],
-    ['a changed field beside a list', lists, (state) => ({ count: state.count + 1 })],
-    ['a changed list', lists, (state) => ({ queue: [...state.queue, 1] })],
   ])('is reported if it is %s', (_what, initial, handler) => {
     expect(refusalOfHandler(initial, handler)).toContain('returned a new state')
   })
