@@ -7,7 +7,12 @@ import { searchStages } from '../../explore/run-kinds.ts'
 import { formatRunName } from '../../explore/run-name.ts'
 import { runToEnd } from '../../explore/run-sequence.ts'
 import { searchPolicies } from '../../explore/searches.ts'
-import { type CampaignSchedule, listWork, scheduleCampaign } from '../../explore/stages.ts'
+import {
+  type CampaignRequest,
+  type CampaignSchedule,
+  listWork,
+  scheduleCampaign,
+} from '../../explore/stages.ts'
 import { describeSystematicFailure } from '../../explore/systematic/call-coverage.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import * as is from '../../simulator/options/checks.ts'
@@ -55,7 +60,7 @@ import {
 } from './plan-runs.ts'
 import { shrinkPlan } from './plan-shrinking.ts'
 import { findVariedParameters, recordParameters } from './plan-sources.ts'
-import { findPlanSource, plans } from './plans.ts'
+import { findPlanSource, findSourceOfPlan, plans } from './plans.ts'
 import {
   describeOutdatedOperations,
   findSearchObstacle,
@@ -92,10 +97,15 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
   const location = locateScenario(scenario, { file, test: findCallerFile() })
   const given = options.plan ?? plans(checked)
   const varied = findVariedParameters(checked, given)
-  const searched = withGeneratedOperations(checked, given)
+  let operations = findPlanSource(given)?.constraints.operations
+  const searched = withGeneratedOperations(checked, operations)
   const histories = new HistorySamples()
   const context: CheckContext = {
-    plans: recordParameters(checked, given, varied),
+    plans: recordParameters(checked, given, varied).map((plan) => {
+      // Behind a filter or a chain, only the plans show that their operations are generated.
+      operations ??= findSourceOfPlan(plan)?.constraints.operations
+      return plan
+    }),
     scenario: checked,
     passes:
       typeof assert === 'function'
@@ -108,7 +118,7 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
   }
   context.campaign.countDepartures()
   replayCorpus(context, varied)
-  const schedule = scheduleCampaign(searched, {
+  const request: CampaignRequest = {
     // A path repeats a failing plan, so nothing comes before it.
     offered: searchStages.filter(
       (kind) => options.path === undefined || searchPolicies[kind].isAimed,
@@ -119,11 +129,13 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
     obstacle: toOmissionReason(scenario, findSearchObstacle(checked, given, assert)),
     effort: 'quick',
     turns: 'all',
-  })
-  const results = runStages(context, schedule)
+  }
+  const results = runStages(context, scheduleCampaign(searched, request))
   requireVerdict(results)
   if (!results.failed) {
-    context.campaign.noteOmissions(schedule)
+    context.campaign.noteOmissions(
+      scheduleCampaign(withGeneratedOperations(checked, operations), request),
+    )
     const scriptRuns = Array.from(listSeeds(1, Math.min(runs, scriptRunsMax)), (seed) => ({ seed }))
     const diagnostics = [
       ...(chosenRuns === undefined ? describeFewerPlans(scenario) : []),

@@ -47,11 +47,17 @@ interface PlanSource {
   readonly constraints: PlanConstraints
 }
 
+/** By the arbitrary, and by the `conditions` of each of its plans. */
 const sources = new WeakMap<object, PlanSource>()
 
 /** Returns `undefined` unless the arbitrary is itself a result of `plans`. */
 export function findPlanSource(arbitrary: fc.Arbitrary<Plan>): PlanSource | undefined {
   return sources.get(arbitrary)
+}
+
+/** Returns the source of one plan, which stays known when its arbitrary is mapped or filtered. */
+export function findSourceOfPlan(plan: Plan): PlanSource | undefined {
+  return sources.get(plan?.conditions)
 }
 
 /** Returns the scenario for which `plans` generated a plan. */
@@ -82,13 +88,15 @@ export function plans(scenario: Scenario, constraints: PlanConstraints = {}): fc
           const variant = { ...selectVariant(scenario, { parameters }), swarm: {} }
           return createPlans(variant, constraints).map((plan) => ({ ...plan, parameters }))
         })
+  const source = { scenario, constraints }
   const arbitrary = rawPlans.map((plan) => {
+    sources.set(plan.conditions, source)
     generatedPlans.set(plan.conditions, scenario)
     return Object.defineProperty({ ...plan }, fc.toStringMethod, {
       value: () => formatScript(scenario, plan).join('\n'),
     })
   })
-  sources.set(arbitrary, { scenario, constraints })
+  sources.set(arbitrary, source)
   return arbitrary
 }
 

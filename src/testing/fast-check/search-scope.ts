@@ -7,7 +7,7 @@ import { clone } from '../../simulator/data/clone.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { withShrinks } from './lists.ts'
-import { findPlanSource } from './plans.ts'
+import { findPlanSource, type PlanConstraints } from './plans.ts'
 import { drawSample, drawWorkload } from './sampling.ts'
 import { describeSavedInputs } from './saved-inputs.ts'
 
@@ -32,8 +32,10 @@ export function findSearchObstacle(
 }
 
 /** Returns a scenario whose searches take their operations from the arbitraries of the plans. */
-export function withGeneratedOperations(scenario: Scenario, plan: fc.Arbitrary<Plan>): Scenario {
-  const operations = findPlanSource(plan)?.constraints.operations
+export function withGeneratedOperations(
+  scenario: Scenario,
+  operations: PlanConstraints['operations'],
+): Scenario {
   if (operations === undefined) return scenario
   return {
     ...scenario,

@@ -118,3 +118,22 @@ describe('guided runs', () => {
     expect(() => check(crashing, { ...options, ...constraint })).toThrow('runs were left out')
   })
 })
+
+describe('long runs', () => {
+  const subject = { ...deposits, faults: [], diagnostics: { 'not-checked:guided-search': 'error' } }
+  const generated = plans(subject, { operations: { client: fc.constant([1]) } })
+  const options = { seed: 1, runs: 4, corpus: false }
+
+  it.each([
+    ['a filter', generated.filter(() => true)],
+    ['a chain', fc.constant(1).chain(() => generated)],
+  ])('are reported as left out behind %s', (_, plan) => {
+    expect(() => check(subject, { ...options, plan })).toThrow('the long runs were left out')
+  })
+
+  it('are not missed without generated operations', () => {
+    expect(() =>
+      check(subject, { ...options, plan: plans(subject).filter(() => true) }),
+    ).not.toThrow()
+  })
+})
