@@ -1,6 +1,6 @@
 import { type Batch, firstFailures } from '../../explore/batch.ts'
-import { evaluateBatch } from '../../explore/batch-verdict.ts'
 import type { SearchPosition } from '../../explore/systematic/systematic-search.ts'
+import { decideCampaign, type ReasonType } from '../../explore/verdict.ts'
 import { DigestSum } from '../../simulator/kernel/trace-hash.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import {
@@ -139,11 +139,13 @@ export class ScenarioLog {
    */
   addVerdict({ scenario, batch, complete }: ScenarioOutcome): void {
     if (!complete) return
-    const { violated, statisticalVerdicts, notShown, notReached } = evaluateBatch(scenario, batch)
+    const { reasons } = decideCampaign(scenario, batch)
+    const listNames = (type: ReasonType) =>
+      reasons.find((reason) => reason.type === type)?.names ?? []
     const failedProperties = [
-      ...violated.filter((name) => name in statisticalVerdicts),
-      ...notShown.map((name) => `some seed violates ${name}`),
-      ...notReached.map((name) => `some seed reaches ${name}`),
+      ...listNames('outside-bound'),
+      ...listNames('not-shown').map((name) => `some seed violates ${name}`),
+      ...listNames('not-reached').map((name) => `some seed reaches ${name}`),
     ]
     for (const property of failedProperties)
       this.pending.failures.set(property, { property, seed: ALL_SEEDS, count: 0 })

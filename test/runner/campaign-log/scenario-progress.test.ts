@@ -1,4 +1,4 @@
-import { defineNode, ms, scenario, seconds, serviceFaults, simulate } from 'lightcone'
+import { defineNode, ms, scenario, seconds, serviceFaults, simulate, sometimes } from 'lightcone'
 import { expect, test } from 'vitest'
 import { Campaign } from '../../../src/explore/campaign.ts'
 import type { SystematicLimits } from '../../../src/explore/systematic/systematic-search.ts'
@@ -81,4 +81,18 @@ test('the next run begins with the untried faults, unless the code has changed',
     listSingles(runTurns(new ScenarioLog({ ...header, code }, entries)))
   expect(runNext('a')).toEqual([...all.slice(tried.length), ...tried])
   expect(runNext('b')).toEqual(all)
+})
+
+test('an unreached goal is logged as a failure only if all runs were decided', () => {
+  const listFailures = (events: number) => {
+    const reaches = [sometimes('two shops', shop, (shops) => shops.length > 1)]
+    const subject = { ...saga, faults: [], events, reaches }
+    const campaign = new Campaign(subject, (options) => simulate(subject, options))
+    campaign.runSeeds([1, 2])
+    const log = new ScenarioLog(header, [])
+    log.addVerdict({ scenario: subject, batch: campaign.batch, complete: true })
+    return log.flush('')?.failures.map(({ property }) => property) ?? []
+  }
+  expect(listFailures(1000)).toEqual(['some seed reaches two shops'])
+  expect(listFailures(3)).toEqual([])
 })
