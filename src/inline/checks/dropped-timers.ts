@@ -4,6 +4,7 @@
 // So are the timeouts that keep no process alive, with which modules clear a cached value, such as
 // the time. Other timers are run only to find out whether a hang has this cause.
 
+import { withoutDiagnostics } from '../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { takeUnrefTimeouts } from '../globals/timers.ts'
 import type { Incarnation } from '../run/incarnation.ts'
@@ -23,13 +24,20 @@ type TimerSelection = (node: Incarnation) => Iterable<() => void>
 const takeImmediates: TimerSelection = (node) => node.takeTimers('setImmediate')
 const takeTimeouts: TimerSelection = (node) => node.takeTimers('setTimeout')
 
+/** A run is released during the next one, and its callback may be a watchdog that reports a hang. */
+function runDropped(node: Incarnation, callback: () => void): void {
+  const { exitCode } = process
+  withoutDiagnostics(() => runAsOwner(node, callback))
+  process.exitCode = exitCode
+}
+
 function runDroppedTimers(node: Incarnation, ...selections: TimerSelection[]): void {
   const { run } = node
   const { isOver } = run
   const lineCount = run.output?.length ?? 0
   run.isOver = true
   for (let round = 0; round < roundsMax; round++)
-    for (const take of selections) for (const callback of take(node)) runAsOwner(node, callback)
+    for (const take of selections) for (const callback of take(node)) runDropped(node, callback)
   run.output?.splice(lineCount)
   run.isOver = isOver
 }

@@ -80,6 +80,9 @@ export function wrapProcessListeners(): void {
     removeAllListeners: changeListeners('removeAllListeners', passOn),
     exit: exitNode,
     kill: signalNode,
+    abort(node) {
+      throw node.refuse('called process.abort', 'Throw an error to fail the run.')
+    },
   })
   for (const method of ['listeners', 'rawListeners', 'listenerCount'] as const) wrapReader(method)
 }

@@ -40,6 +40,16 @@ export function emitDiagnostic(diagnostic: Diagnostic): void {
   for (const collector of collectors) collector.add(diagnostic)
 }
 
+/** Discards what the synchronous `body` emits, for code that is no part of the run in progress. */
+export function withoutDiagnostics(body: () => void): void {
+  const outer = collectors.splice(0)
+  try {
+    body()
+  } finally {
+    collectors.push(...outer)
+  }
+}
+
 /** Whether a run, campaign or search is in progress. */
 export function isCollectingDiagnostics(): boolean {
   return collectors.length > 0

@@ -105,3 +105,17 @@ it('a watchdog that is called after its run neither prints, nor fails, nor exits
   expect(stdout + stderr).toContain('the output of the run')
   expect(stdout + stderr).not.toContain('forced exit')
 })
+
+it('a watchdog that is called after its run affects neither the next run nor the process', async () => {
+  const { exitCode } = process
+  await simulated({ seeds: 2, corpus: false, diagnostics: 'error' }, async (sim) => {
+    setTimeout(() => console.assert(false), 9_000).unref()
+    setTimeout(() => Object.assign(process, { exitCode: 3 }), 9_000).unref()
+    setTimeout(() => process.abort(), 9_000).unref()
+    await sim.sleep(1)
+  })
+  expect(process.exitCode).toBe(exitCode)
+})
+
+it('process.abort is refused in a run', () =>
+  expect(runOnce(() => process.abort())).rejects.toThrow("'test' called process.abort"))
