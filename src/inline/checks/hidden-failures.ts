@@ -60,6 +60,16 @@ export const expectErrors: VirtualFunction = ({ run: { failedAssertions } }, _, 
 }
 
 /**
+ * Call it with the value of each `expect`. A test that checks the error of an `assert` expects it.
+ * Other failures have reached a `catch` by mistake, as in `try { await call(); expect.fail() }`.
+ */
+export function forgetInspectedError({ run }: Incarnation, value: unknown): void {
+  if (!run.failedAssertions.has(value as Error)) return
+  if (value instanceof AssertionError && value.operator !== 'fail')
+    run.failedAssertions.delete(value)
+}
+
+/**
  * Call it when a matcher begins. If the body has waited since that line failed, this is a retry. On
  * another node, it is a stub's check of another request, which says nothing about the first.
  */

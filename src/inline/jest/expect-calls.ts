@@ -5,8 +5,10 @@ import { types } from 'node:util'
 import {
   excuseRetriedExpect,
   expectErrors,
+  forgetInspectedError,
   noteFailedAssertion,
 } from '../checks/hidden-failures.ts'
+import { isMatcherWithArgument } from '../checks/matcher-arguments.ts'
 import { warnOfPromise } from '../checks/run-warnings.ts'
 import { trackAssertion } from '../globals/assertions.ts'
 import { type VirtualFunction, wrapFunctions } from '../globals/wrappers.ts'
@@ -21,8 +23,7 @@ const observeExpect: VirtualFunction = (node, [value]: unknown[], callOriginal) 
   const matchers = callOriginal() as object
   const expectation = { node, value }
   node.run.unmatchedExpects.set(expectation, node)
-  // A test that checks an error expects it.
-  node.run.failedAssertions.delete(value as Error)
+  forgetInspectedError(node, value)
   return observeMatchers(matchers, expectation, [])
 }
 
@@ -34,6 +35,7 @@ function observeMatchers(matchers: object, expectation: Expectation, modifiers: 
       if (typeof key !== 'string' || !Object.hasOwn(matchers, key)) return member
       if (typeof member !== 'function')
         return observeMatchers(member, expectation, [...modifiers, key])
+      if (isMatcherWithArgument(key)) expectation.node.run.unmatchedExpects.delete(expectation)
       return (...args: unknown[]) =>
         callMatcher(expectation, modifiers, key, args[0], () => member(...args))
     },

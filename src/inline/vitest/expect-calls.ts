@@ -1,7 +1,12 @@
 // Observes what becomes of the value given to each `expect`. vitest calls `withTest` on every new
 // assertion, and every matcher reads the value from chai's flags.
 
-import { excuseRetriedExpect, expectErrors } from '../checks/hidden-failures.ts'
+import {
+  excuseRetriedExpect,
+  expectErrors,
+  forgetInspectedError,
+} from '../checks/hidden-failures.ts'
+import { isMatcherWithArgument } from '../checks/matcher-arguments.ts'
 import { warnOfPromise } from '../checks/run-warnings.ts'
 import { addSpy } from '../globals/spies.ts'
 import { type VirtualFunction, wrapFunctions } from '../globals/wrappers.ts'
@@ -21,14 +26,17 @@ const withTest: VirtualFunction = (node, _, callOriginal, assertion: { __flags: 
   const flags = result.__flags
   const { run } = node
   let value = flags.object
+  let hasBegun = false
   addSpy(value)
   run.unmatchedExpects.set(flags, node)
   run.latestExpect = flags
-  // A test that checks an error expects it.
-  run.failedAssertions.delete(value as Error)
+  forgetInspectedError(node, value)
   Object.defineProperty(flags, 'object', {
     get() {
-      if (run.unmatchedExpects.delete(flags)) excuseRetriedExpect(node)
+      if (hasBegun) return value
+      hasBegun = true
+      run.unmatchedExpects.delete(flags)
+      excuseRetriedExpect(node)
       return value
     },
     // `rejects` stores the error here, which the test therefore expects.
@@ -37,16 +45,25 @@ const withTest: VirtualFunction = (node, _, callOriginal, assertion: { __flags: 
       run.failedAssertions.delete(outcome)
     },
   })
-  return result
+  return new Proxy(result, {
+    get(_, key) {
+      const member = Reflect.get(result, key)
+      if (typeof member === 'function' && isMatcherWithArgument(key))
+        run.unmatchedExpects.delete(flags)
+      return member
+    },
+  })
 }
 
 export function observeExpectCalls(): void {
   wrapFunctions(findAssertionPrototype() ?? {}, 'expect.', {
     withTest,
-    assert(_node, args: unknown[], callOriginal, { __flags: flags }: { __flags: Flags }) {
+    assert(node, args: unknown[], callOriginal, { __flags: flags }: { __flags: Flags }) {
       const { object: value, promise, negate: isNegated = false, _name: matcher } = flags
       const [_isMet, _message, _negatedMessage, expected] = args
-      if (promise === undefined && matcher !== undefined)
+      // The `assert` that vitest exports is chai's, and has neither `withTest` nor a matcher.
+      if (promise === undefined && matcher === undefined) excuseRetriedExpect(node)
+      else if (promise === undefined && matcher !== undefined)
         warnOfPromise({ value, matcher, expected, isNegated })
       return callOriginal()
     },

@@ -2,7 +2,7 @@ import assert from 'node:assert'
 import { setTimeout as delay } from 'node:timers/promises'
 import { crash, ms, percentile } from 'lightcone'
 import type { Sim } from 'lightcone/inline'
-import { expect, it } from 'vitest'
+import { assert as chaiAssert, expect, it } from 'vitest'
 import { listWarnings, runOnce } from '../run-once.ts'
 import { retry, runJob, withdraw } from './other-code.ts'
 
@@ -64,6 +64,21 @@ it("the body's own hidden failure fails the run, unless it expects that error", 
   expect(await findMessage(inspect)).toBeUndefined()
 })
 
+it.for<[string, () => unknown]>([
+  ['expect.fail', () => expect.fail('planted')],
+  ['assert.fail', () => assert.fail('planted')],
+  ['a matcher', () => expect(true, 'planted').toBe(false)],
+])('%s fails the run if the catch for a missing error inspects it', async ([, fail]) => {
+  const body = () => {
+    try {
+      fail()
+    } catch (error) {
+      expect(error).toBeInstanceOf(Error)
+    }
+  }
+  await expect(runOnce(body, { budget: 0 })).rejects.toThrow(/^planted.*on 'test'/s)
+})
+
 it.for(['expect', 'assert'])('a stub that the body calls through a queue fails with %s', (name) =>
   expect(findMessage(() => runJob(checks[name]))).resolves.toMatch(/^planted.*on 'test'/s),
 )
@@ -123,6 +138,7 @@ it.for<[string, (count: number) => unknown]>([
   ['toThrow', (count) => expect(() => JSON.parse(count < 3 ? '1' : '{')).toThrow()],
   ['resolves', (count) => expect(Promise.resolve(count)).resolves.toBe(3)],
   ['a custom matcher', (count) => expect(count).toBeOneOf([3])],
+  ["vitest's assert", (count) => chaiAssert.equal(count, 3)],
 ])('a retried check with %s gets only a warning, unless it never passes', async ([, check]) => {
   expect(await findMessage(() => retry(3, check))).toMatch(/^The test is undecided.*Ignore this/s)
   expect(await findMessage(() => retry(2, check))).toContain("This check failed on 'test'")

@@ -1,9 +1,15 @@
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { listWarnings } from '../run-once.ts'
+
+function waitForArgument(): Promise<void> {
+  const replies = ['1', '{']
+  return vi.waitFor(() => expect(1).toBe(JSON.parse(replies.pop()!)))
+}
 
 it.for<[string, () => unknown, string[]]>([
   ['no matcher', () => [expect(false)], ['suspicious-code:expect/matcher']],
   ['an uncalled matcher', () => [expect(0).toBeTruthy], ['suspicious-code:expect/matcher']],
+  ['an argument that throws at first', waitForArgument, []],
   ['a promise', () => expect(Promise.resolve(0)).toBeTruthy(), ['suspicious-code:expect/promise']],
   [
     'a negated promise',

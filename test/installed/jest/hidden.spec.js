@@ -43,6 +43,9 @@ imported.describe.each([
   test('an expect without a matcher leaves the test undecided', () =>
     expect(run(() => [expect(false)])).rejects.toThrow('[suspicious-code:expect/matcher]'))
 
+  test('a matcher whose argument throws passes', () =>
+    run(() => assert.throws(() => expect(1).toBe(JSON.parse('{')), SyntaxError)))
+
   test('an expect of a promise that is not awaited does too', () =>
     expect(run(() => expect(Promise.resolve(0)).toBeTruthy())).rejects.toThrow('Add await'))
 
