@@ -278,7 +278,8 @@ export class TestRun {
       return this.runOnNode(name, task)
     }
     const readAsyncValue = () => {
-      this.state.readValues.add(name)
+      // A node that is down has no value, whatever its function returns.
+      if (instance?.up !== false) this.state.readValues.add(name)
       this.readNodes.add(name)
       return getValue()
     }
