@@ -70,8 +70,8 @@ it('reports the last line of a program that exits, and does not save it', async 
   expect(error.message).toMatch(/restartAfter\), exited with 1: key hunter2/)
   const [file] = readdirSync(corpus, { recursive: true }).filter((name) => name.endsWith('.json'))
   const saved = readFileSync(join(corpus, file), 'utf8')
-  expect(saved).toContain('exited with 1"')
-  expect(saved).not.toContain('hunter')
+  expect(saved).toContain('"messageDigest"')
+  expect(saved).not.toMatch(/exited with|hunter/)
 })
 
 it('escapes control characters in the output and the error of a crash at start-up', async () => {
