@@ -284,16 +284,16 @@ export const mistakes = {
   }),
 }
 
-/** Mistakes that a run does not detect. The manual lists them. */
+/** Mistakes that a single run does not detect, by the words with which the manual lists them. */
 export const undetectedMistakes = {
-  'comparing objects by identity': () => {
+  'comparing a received object by identity': () => {
     const tag = {}
     return {
       replicate: (state, ctx) => ctx.broadcast({ ...snapshot(state), tag }),
       receive: (state, message) => message.tag === tag && correct.receive(state, message),
     }
   },
-  'a module variable that several nodes use': () => {
+  'a module variable that each run resets': () => {
     let latest = []
     return {
       replicate(state, ctx) {

@@ -199,7 +199,7 @@ describe('--reporter', () => {
       ])
   })
 
-  it('a pass that assumes an initial value says so', async () => {
+  it('a read that could show an initial value is refused, and the message names it', async () => {
     command.write(
       'assumes.ts',
       `import { defineNode, scenario, serializable } from 'lightcone'
@@ -209,7 +209,7 @@ describe('--reporter', () => {
       export default scenario({ title: 'Assumes', nodes: { n1: node() }, until: 1, holds: [serializable('rw-register')] })`,
     )
     const { code, out } = await run('assumes.ts --no-corpus')
-    expect([code, out]).toEqual([0, expect.stringContaining('x = 99')])
+    expect([code, out]).toEqual([1, expect.stringMatching(/x = 99.*the option initial/)])
   })
 
   it('github-actions is automatic in GitHub Actions, except with --json or another reporter', async () => {
