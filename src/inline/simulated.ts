@@ -9,6 +9,7 @@ import { isScenario, type Parameters } from '../simulator/simulation/scenario/sc
 import { findCallerFile } from '../testing/caller-file.ts'
 import { watchForStalls } from '../testing/stall-notice.ts'
 import { AssertionCoverage } from './checks/assertion-coverage.ts'
+import { requireAwaited } from './checks/unawaited-call.ts'
 import { muteIfReplaying } from './debugged-test.ts'
 import { type FakeDiscoveries, restartOnDiscovery } from './fakes/fake-discoveries.ts'
 import { enterOuterProperty } from './generated/outer-property.ts'
@@ -34,6 +35,8 @@ import { nameCurrentCall } from './vitest/vitest-state.ts'
  * random sources are virtual. Resolves with the run of each seed, and with counts. If one fails,
  * rejects with its error, after shrinking, explaining and saving the failure; the error has that
  * run's `seed`, `hash` and `plan`.
+ *
+ * A test that ends before the promise has settled fails, so return or await it.
  *
  * The body runs many times, so it must create all its mutable state itself. The real event loop
  * turns between runs, and they stop if the test is cancelled. From this call on, the process reaches
@@ -131,7 +134,9 @@ export function simulateVariants(
   }
   enterHermeticModeByDefault()
   watchForStalls()
-  const result = runInSlices(restartOnDiscovery(runTest), listRunningTests())
+  const runs = restartOnDiscovery(runTest)
+  if (!jobChannel) requireAwaited(runs, files.title, call !== null)
+  const result = runInSlices(runs, listRunningTests())
   // In a job, the code after the call must not run, not even a `finally`.
   return jobChannel ? result.catch((error) => jobChannel.quit(getErrorMessage(error))) : result
 }

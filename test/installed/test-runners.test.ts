@@ -56,6 +56,11 @@ describe.each([
     expect(runNode(0, jest, '--preset=lightcone', 'hidden')).toMatch(/Tests: .*\d+ passed/)
   })
 
+  it('fails a test that does not await its simulation', () => {
+    const output = runNode(1, jest, '--preset=lightcone', 'unawaited')
+    expect(output).toMatch(/The test ended before simulated.*1 failed, 1 passed/s)
+  })
+
   it('runs ES modules, with databases', () => {
     expect(runNode(0, ...modules, '--preset=lightcone')).toContain('1 passed')
   })

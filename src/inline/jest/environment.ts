@@ -60,7 +60,7 @@ interface Block {
   readonly concurrent?: boolean
   readonly failing?: boolean
   readonly status?: string | null
-  readonly errors?: readonly unknown[]
+  readonly errors?: unknown[]
 }
 
 interface CircusState {
@@ -107,7 +107,8 @@ export default class LightconeEnvironment extends BaseEnvironment {
   #test: Block | undefined
   #tests: readonly Block[] = []
   #callCount = 0
-  #checkAtEnd: ((tests: readonly DeclaredTest[]) => void) | undefined
+  readonly #fileChecks: ((tests: readonly DeclaredTest[]) => void)[] = []
+  readonly #testChecks: (() => void)[] = []
   readonly #callers = new Set<Block>()
   readonly #runningTests = new RunningJestTests()
 
@@ -146,9 +147,8 @@ export default class LightconeEnvironment extends BaseEnvironment {
     const { collectCoverage, coverageProvider } = config.globalConfig
     setJestFile({
       path: this.#file,
-      onEnd: (check) => {
-        this.#checkAtEnd = check
-      },
+      onEnd: (check) => this.#fileChecks.push(check),
+      onTestPassed: (check) => this.#testChecks.push(check),
       hasV8Coverage: collectCoverage && coverageProvider === 'v8',
       sandbox,
       require: (path) => sandboxRequire(path),
@@ -176,12 +176,14 @@ export default class LightconeEnvironment extends BaseEnvironment {
     if (name === 'run_start') this.#tests = listTests(rootDescribeBlock)
     if (name === 'run_finish')
       try {
-        this.#checkAtEnd?.(this.#tests.map((each) => this.#describeTest(each)))
+        const tests = this.#tests.map((each) => this.#describeTest(each))
+        for (const check of this.#fileChecks) check(tests)
       } catch (error) {
         unhandledErrors.push(error)
         // Jest fails a file whose tests were all skipped, but does not print its error.
         if (this.#tests.every(({ status }) => status === 'skip')) console.error(String(error))
       }
+    if (name === 'test_done' && test === this.#test) this.#checkTest(test!)
     if (name !== 'test_start' && name !== 'test_done') return
     this.#test = name === 'test_start' ? test : undefined
     this.#callCount = 0
@@ -194,6 +196,15 @@ export default class LightconeEnvironment extends BaseEnvironment {
     closeFileScope()
     setJestFile(undefined)
     return super.teardown()
+  }
+
+  #checkTest({ errors }: Block): void {
+    const checks = this.#testChecks.splice(0)
+    try {
+      if (errors?.length === 0) for (const check of checks) check()
+    } catch (error) {
+      errors!.push(error)
+    }
   }
 
   #describeTest(test: Block): DeclaredTest {

@@ -44,8 +44,14 @@ export interface TestFile {
   onEnd(check: (tests: readonly DeclaredTest[] | null) => void): void
 }
 
+/** A file under vitest or Jest, which say when a test ends. */
+export interface RunnerFile extends TestFile {
+  /** Calls `check` after the current test and its hooks, if they have passed. Its error fails the test. */
+  onTestPassed(check: () => void): void
+}
+
 /** The test file that Jest is running. */
-export interface JestFile extends TestFile {
+export interface JestFile extends RunnerFile {
   readonly hasV8Coverage: boolean
   readonly sandbox: typeof globalThis
   /** Returns the test file's own copy of a module. */

@@ -34,6 +34,7 @@ type Pause = () => Promise<void>
 export type PausingSequence<Result = void> = Generator<Pause | void, Result, void>
 
 interface Call {
+  readonly runs: object
   pause?: Pause | undefined
   readonly tests: readonly RunningTest[]
   /** Runs a slice in a new macrotask, if the call is then the first in the queue. */
@@ -90,6 +91,7 @@ export function runInSlices<Result>(
       }
     }
     const call: Call = {
+      runs,
       tests,
       // Bound, so that the runs see their caller's `AsyncLocalStorage`.
       scheduleSlice: AsyncResource.bind((done: () => void) =>
@@ -106,6 +108,11 @@ export function runInSlices<Result>(
     queue.push(call)
     if (processing === undefined) processing = processQueue()
   })
+}
+
+/** Lists the `runs` whose promise has not settled, unless their test has been cancelled. */
+export function listPendingRuns(): object[] {
+  return queue.filter(({ tests }) => !isCancelled(tests)).map(({ runs }) => runs)
 }
 
 async function processQueue(): Promise<void> {

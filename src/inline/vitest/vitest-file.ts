@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { getOrCreate } from '../../simulator/data/collections.ts'
-import type { DeclaredTest, TestFile } from '../jest/jest-state.ts'
+import type { DeclaredTest, RunnerFile } from '../jest/jest-state.ts'
 import {
   callVitest,
   findVitestExports,
@@ -11,14 +11,20 @@ import {
   type Task,
 } from './vitest-state.ts'
 
-const files = new WeakMap<Task, TestFile>()
+const files = new WeakMap<Task, RunnerFile>()
 
 /** Returns `undefined` outside vitest. In watch mode, each run of a file has a new object. */
-export function findVitestFile(): TestFile | undefined {
+export function findVitestFile(): RunnerFile | undefined {
   const file = getWorker()?.current?.file
   if (file === undefined) return undefined
   return getOrCreate(files, file, () => ({
     path: resolve(file.filepath),
+    onTestPassed(check) {
+      const test = getWorker()!.current!
+      test.onFinished ??= []
+      // Under `test.fails`, an error would make the test pass.
+      test.onFinished.unshift(() => test.result?.state === 'pass' && !test.fails && check())
+    },
     onEnd(check) {
       const hook = () => check(listTests(file).map(describeTest))
       whenCollected(file, () => {
