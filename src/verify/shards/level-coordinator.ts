@@ -66,6 +66,8 @@ export interface SavedLevels {
   readonly hasCanonicalLogs?: boolean
   /** The subjects of `vacuityWarnings`; absent in older checkpoints. */
   readonly idleSubjects?: readonly string[]
+  /** What the steps so far have emitted; absent in older checkpoints. */
+  readonly diagnostics?: readonly Diagnostic[]
 }
 
 /**
@@ -270,6 +272,7 @@ export class LevelCoordinator {
       isAudited: this.unsound === null,
       findsAllDeadlocks: true,
       findsBacklogs: true,
+      diagnostics: this.diagnostics.list(),
       idleSubjects: this.vacuityWarnings.map(({ subject }) => subject),
       hasCanonicalLogs: this.logLayouts.isCanonical,
     }
@@ -298,6 +301,7 @@ export class LevelCoordinator {
     Object.assign(this, this.restoredCounts, { states, queued, depth, level, isLevelDone })
     this.hasCheckpoint = true
     this.idleBefore = saved.idleSubjects ?? []
+    for (const diagnostic of saved.diagnostics ?? []) this.diagnostics.add(diagnostic)
     // The saved fingerprints are valid only with the keys from which they were computed.
     this.logLayouts.isCanonical =
       saved.hasCanonicalLogs ??

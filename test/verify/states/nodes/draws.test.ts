@@ -306,8 +306,8 @@ describe('random protocols with choices', { tags: 'slow' }, () => {
         const parts = [structuredClone(first.run(first.levels.snapshot()))]
         const second = new Shards(1, model, {}, {}, parts, structuredClone(first.levels.save()))
         second.run(second.levels.rounds())
-        const { states, generated } = whole
-        expect(second.conclude()).toMatchObject({ verdict: 'verified', states, generated })
+        const { verdict, states, generated } = whole
+        expect(second.conclude()).toMatchObject({ verdict, violations: [], states, generated })
       }),
       { numRuns: cases(100, 5) },
     )
