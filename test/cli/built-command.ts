@@ -169,7 +169,7 @@ function readSourcePaths(module: string): string[] {
   // The bundler's runtime and pure re-export modules have no source map.
   if (
     module.includes('rolldown-runtime') ||
-    /^((im|ex)port .*\n?)+$/.test(readFileSync(module, 'utf8'))
+    /^((im|ex)port .*\n*)+$/.test(readFileSync(module, 'utf8'))
   )
     return []
   const { sources } = JSON.parse(readFileSync(`${module}.map`, 'utf8')) as {

@@ -144,10 +144,10 @@ describe('a course with a lab', { tags: 'slow' }, () => {
     })
 
     it('names the files that are not graded', async () => {
-      command.write('renamed/count (1).ts', solution)
+      command.write('renamed/my-count.ts', solution)
       command.write('renamed/work.rar', '')
       const { output } = await grade('renamed', ['--only', 'count'])
-      expect(output).toMatch(/^Warning: .*work\.rar.*count \(1\)\.ts/s)
+      expect(output).toMatch(/^Warning: .*work\.rar.*my-count\.ts/s)
     })
 
     it('has the points of a lab with a very long expression', async () => {

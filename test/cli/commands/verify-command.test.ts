@@ -430,7 +430,9 @@ const holds = [0, 1, 9002, 18003, 27004, 36005, 45006].map((path) =>
 export default scenario({ title: 'Rare outputs', nodes: { n1: node() }, until: 1e6, verify: {}, holds })`,
     )
     const { out } = await command.run(['verify', 'odd/rare.ts', '--jobs', '2', '--json'])
-    expect(JSON.parse(out).warnings).toEqual(["not exercised: 'path 0'"])
+    expect(JSON.parse(out).warnings).toEqual([
+      expect.stringMatching(/^'path 0' was never exercised/),
+    ])
   })
 
   it('refuses a scenario without bounds, and mistyped bounds', async () => {

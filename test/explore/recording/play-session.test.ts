@@ -7,6 +7,7 @@ import * as twoPhaseCommit from '../../../scenarios/playground/live-two-phase-co
 import leaderCrashes from '../../../scenarios/raft/leader-crashes.ts'
 import { unreachableBugs } from '../../../scripts/playground-failures/special-bugs.ts'
 import { PlayableScenario } from '../../../src/explore/recording/playable-scenario.ts'
+import { digestMessage } from '../../../src/explore/replay/message-summary.ts'
 import { restrictToProperty } from '../../../src/explore/shrink/trial-runner.ts'
 import { Random } from '../../../src/simulator/kernel/random.ts'
 import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
@@ -54,7 +55,7 @@ describe.each(gallery.map((playable) => [playable.lecture!.name, playable] as co
         const [{ property, at, message }] = session.violations
         expect(session.now).toBe(at)
         const plan = session.getPlan()
-        expect(playable.createRecord(plan, property).message).toBe(message)
+        expect(playable.createRecord(plan, property).messageDigest).toBe(digestMessage(message))
         let trials = 0
         const { origin } = playable.createTrace(session, plan, property, () => trials++ > 40)
         expect(origin.told!.steps.length).toBeGreaterThan(0)

@@ -655,6 +655,8 @@ function tableScenario(
     until: seconds(1),
     holds: [goal],
     verify: others,
+    // The oracle is the definition of the goal, which a vacuous pass meets too.
+    diagnostics: 'warn',
     ...parts,
   })
 }

@@ -64,10 +64,12 @@ export default scenario({
 })`,
     )
 
-  it('that reaches the limit on events gets a warning', { tags: 'slow' }, async () => {
+  it('that reaches the limit on events leaves the scenario undecided', {
+    tags: 'slow',
+  }, async () => {
     write("ctx.after(1, 'spin')")
     const { code, out } = await run('guided.ts --seeds 30 --no-corpus')
-    expect(code).toBe(0)
+    expect(code).toBe(2)
     expect(out).toContain('[not-checked:guided-runs]')
     write('')
     expect((await run('guided.ts --seeds 30 --no-corpus')).out).not.toContain('[not-checked:')
