@@ -20,10 +20,10 @@ export function findVitestFile(): RunnerFile | undefined {
   return getOrCreate(files, file, () => ({
     path: resolve(file.filepath),
     onTestPassed(check) {
-      const test = getWorker()!.current!
-      test.onFinished ??= []
-      // Under `test.fails`, an error would make the test pass.
-      test.onFinished.unshift(() => test.result?.state === 'pass' && !test.fails && check())
+      const task = getWorker()!.current!
+      task.onFinished ??= []
+      // An error would pass a test that is expected to fail.
+      task.onFinished.unshift(() => task.result?.state === 'pass' && !task.fails && check())
     },
     onEnd(check) {
       const hook = () => check(listTests(file).map(describeTest))
