@@ -27,6 +27,7 @@ import type { Run } from '../simulator/simulation/simulation.ts'
 import { mergeFaultCoverage } from './coverage-gaps.ts'
 import { addDepartureCounts, type DepartureCount } from './departures/departure-count.ts'
 import type { GuidedRunResult } from './guided/guided-search.ts'
+import type { IdleStates } from './idle-states.ts'
 import { type MetricTally, summarizeMetrics } from './metric-summary.ts'
 import { listLinkFaults } from './pins/link-table.ts'
 import { type SearchCounts, type SearchKind, searchCounters, searchTraits } from './run-kinds.ts'
@@ -101,6 +102,10 @@ export interface Batch extends Tally {
   readonly exhaustedSearches?: Readonly<Partial<Record<SearchKind, number>>>
   /** @internal The seeds in which a history was checked, but no operation had completed. */
   readonly seedsWithoutOperations?: number
+  /** @internal The seeds in which no message was delivered. */
+  readonly seedsWithoutDeliveries?: number
+  /** @internal */
+  readonly idleStates?: IdleStates
   /** What the systematic runs covered, if there were any. */
   readonly callCoverage?: CallCoverage
   /** @internal In how many of the first seeds a variant departed from its base. */
@@ -193,6 +198,7 @@ export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, storesPl
   const lacksOperations =
     run.properties.some(({ type }) => type === 'history') &&
     !run.history.some(({ outcome }) => outcome === 'ok')
+  const hasDelivery = Object.values(run.stats.messages).some(({ delivered }) => delivered > 0)
   // The variant that a seed of a swarm draws has its own options.
   const measures = addOperationLatency(run.measures, run.history, scenario.measures)
   return {
@@ -206,6 +212,7 @@ export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, storesPl
     hash: hash.digest(),
     commonHash: run.hash,
     ...(lacksOperations && { seedsWithoutOperations: 1 }),
+    ...(!hasDelivery && { seedsWithoutDeliveries: 1 }),
     ...(run.logCandidates && { logCandidates: mergeLogCandidates(run.logCandidates) }),
     faults: run.stats.faults,
     callbackUses: run.callbackUses,
@@ -278,6 +285,8 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
   const logCandidates = batches.flatMap((batch) => batch.logCandidates ?? [])
   const commonHash = findCommonHash(batches)
   const seedsWithoutOperations = sumBy(batches, (batch) => batch.seedsWithoutOperations ?? 0)
+  const seedsWithoutDeliveries = sumBy(batches, (batch) => batch.seedsWithoutDeliveries ?? 0)
+  const idleStates = batches.map((batch) => batch.idleStates).filter((it) => it !== undefined)
   return {
     ...addTallies(...batches),
     passed: sumBy(batches, ({ passed }) => passed),
@@ -285,6 +294,8 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
     ...(ignored.length > 0 && { ignoredViolations: mergeRecords(ignored, sum) }),
     ...(exhausted.length > 0 && { exhaustedSearches: mergeRecords<number>(exhausted, sum) }),
     ...(seedsWithoutOperations > 0 && { seedsWithoutOperations }),
+    ...(seedsWithoutDeliveries > 0 && { seedsWithoutDeliveries }),
+    ...(idleStates.length > 0 && { idleStates: mergeRecords<number>(idleStates, sum) }),
     ...(callCoverage && { callCoverage }),
     ...(departures.length > 0 && { departures: addDepartureCounts(departures) }),
     hash: hash.digest(),

@@ -38,6 +38,7 @@ import { type DistinctFailure, DistinctFailures } from './distinct-failures.ts'
 import type { GuidedRunOptions } from './guided/guided-run.ts'
 import type { SearchEffort } from './guided/guided-run-budget.ts'
 import { GuidedSearch } from './guided/guided-search.ts'
+import { IdleStateWatcher } from './idle-states.ts'
 import { RaceSearch } from './races/race-search.ts'
 import {
   countRuns,
@@ -174,6 +175,7 @@ export class Campaign implements CampaignResult {
   /** The expected violations that some run has produced. */
   private readonly shown = new Set<string>()
   private readonly handlers = new HandlerCoverage()
+  private readonly idleStates = new IdleStateWatcher()
   private search: GuidedSearch | null = null
   /** How many more seeds to compare with the bases of their variants. */
   private seedsToCompare = 0
@@ -335,7 +337,8 @@ export class Campaign implements CampaignResult {
       this.checkedRuns.compareIfFirst(run, resultPaths)
     const isCompared = this.seedsToCompare-- > 0 && batch.failed === 0
     const departures = isCompared && { departures: countDepartures(scenario, run, this.vitals) }
-    this.add(departures ? { ...batch, ...departures } : batch, run, 'seed')
+    const idleStates = !this.checksOnlySample && this.idleStates.observe(scenario, run)
+    this.add({ ...batch, ...departures, ...(idleStates && { idleStates }) }, run, 'seed')
     return run
   }
 

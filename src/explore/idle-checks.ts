@@ -2,6 +2,7 @@
 
 import { createNotExercised, type Diagnostic } from '../simulator/kernel/diagnostics.ts'
 import { pluralize } from '../simulator/kernel/number-format.ts'
+import { describeIdleNodes, hasOnlyOwnNodes } from '../simulator/node/own-handlers.ts'
 import {
   describeIdleProperties,
   type Extent,
@@ -15,6 +16,7 @@ import { narrowsSwarm } from '../simulator/simulation/scenario/parameters.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import type { Batch } from './batch.ts'
 import { evaluateBatch, hasInjectedFault, listIdleCallbacks } from './batch-verdict.ts'
+import { describeIdleStates } from './idle-states.ts'
 import { hasEffectiveFault } from './systematic/call-coverage.ts'
 
 /**
@@ -39,7 +41,13 @@ export function hasFewSeeds(scenario: Scenario, seedCount: number): boolean {
 
 /** Keeps the diagnostics that say that a whole campaign has left something untested. */
 export function selectGaps(diagnostics: readonly Diagnostic[]): Diagnostic[] {
-  const cases: readonly Diagnostic['case'][] = ['idle-property', 'no-fault', 'misspelt-handler']
+  const cases: readonly Diagnostic['case'][] = [
+    'idle-property',
+    'no-fault',
+    'misspelt-handler',
+    'idle-nodes',
+    'missing-field',
+  ]
   return diagnostics.filter((diagnostic) => cases.includes(diagnostic.case))
 }
 
@@ -81,13 +89,31 @@ export function describeIdleChecks(
   const unevaluated = scenario.violates
     .map(({ name }) => name)
     .filter((name) => notExercised.includes(name))
-  const diagnostics = describeIdleProperties(scenario.holds, {
-    idle,
-    extent: findExtent(scenario, batch, scope),
-    hasOtherCheck: scope.hasOtherCheck === true || batch.shown.length > 0,
-    where: pluralize(batch.seeds, 'seed'),
-  })
-  return [...diagnostics, ...describeNotExercised(batch, unevaluated)]
+  const extent = findExtent(scenario, batch, scope)
+  const hasOtherCheck = scope.hasOtherCheck === true || batch.shown.length > 0
+  const where = pluralize(batch.seeds, 'seed')
+  const claimsCheck = extent !== 'sample' && (scenario.holds.length > 0 || scope.hasOtherCheck)
+  return [
+    ...describeIdleProperties(scenario.holds, { idle, extent, hasOtherCheck, where }),
+    ...describeIdleStates(scenario, batch, extent, hasOtherCheck),
+    ...(claimsCheck && areNodesIdle(scenario, batch) ? [describeIdleNodes(where, idleCauses)] : []),
+    ...describeNotExercised(batch, unevaluated),
+  ]
+}
+
+const idleCauses =
+  'The clients may have no operations, or until may be too short: times are in microseconds, so write ms(5000) or seconds(5) for 5 s.'
+
+/** Generators have no handlers, so a delivered message shows that they are at work. */
+function areNodesIdle(scenario: Scenario, batch: Batch): boolean {
+  const uses = Object.values(batch.handlerUses ?? {})
+  return (
+    uses.length > 0 &&
+    !uses.includes(1) &&
+    batch.seedsWithoutDeliveries === batch.seeds &&
+    batch.shown.length === 0 &&
+    hasOnlyOwnNodes(scenario)
+  )
 }
 
 /** An idle kind of fault or condition is only a warning if another fault was injected. */

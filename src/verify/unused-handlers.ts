@@ -3,10 +3,13 @@
 
 import type { Diagnostic } from '../simulator/kernel/diagnostics.ts'
 import {
+  describeIdleNodes,
   describeUnusedHandlers,
-  type HandlerCoverage,
+  HandlerCoverage,
+  hasOnlyOwnNodes,
   listUnusedHandlers,
 } from '../simulator/node/own-handlers.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import type { LocalStates } from './states/nodes/local-states.ts'
 
 export function listUnusedInShard(coverage: HandlerCoverage, local: LocalStates): Diagnostic[] {
@@ -25,6 +28,28 @@ export function joinUnusedHandlers(
     ...found.filter((diagnostic) => !unused.includes(diagnostic)),
     ...describeUnusedHandlers(isComplete ? unused.map(({ subject }) => subject) : []),
   ]
+}
+
+/**
+ * Returns an error if a complete search of a scenario with properties has run none of its handlers.
+ * @param unused The handlers and timers that no step ran.
+ */
+export function describeIdleSearch(
+  scenario: Scenario,
+  unused: readonly string[],
+  depth: number,
+): Diagnostic[] {
+  const { holds, nodes, verify } = scenario
+  // Given initial states are worth checking by themselves.
+  if (unused.length === 0 || holds.length === 0 || verify?.initial !== undefined) return []
+  // Generators take steps without handlers.
+  if (depth > 0 && Object.values(nodes).some(({ definition }) => definition.run !== null)) return []
+  const coverage = new HandlerCoverage()
+  coverage.declare(scenario)
+  const isIdle = listUnusedHandlers(coverage.getUses()).every((label) => unused.includes(label))
+  const causes =
+    'A bound, such as timeouts: 0, may exclude the first step, or the clients may have no operations.'
+  return isIdle && hasOnlyOwnNodes(scenario) ? [describeIdleNodes('the search', causes)] : []
 }
 
 /** A generator has no handler for its timer, which ends its sleeps and times out its calls. */

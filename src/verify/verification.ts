@@ -167,6 +167,7 @@ export function createVerification(
     found.push(
       ...judgeVacuity(scenario, outcome.vacuityWarnings, emitted, {
         isComplete,
+        depth: progress.depth,
         hasOtherCheck: violations.length > 0 || scenario.verify?.mayEnd !== undefined,
       }),
       ...listUnexplored(scenario, isComplete || violated.has(noCrash.name)),

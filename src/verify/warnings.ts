@@ -17,7 +17,7 @@ import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { selectCheckedVariant } from './requirements.ts'
 import type { TransitionSystem } from './states/transition-system.ts'
 import { listUnansweredCalls } from './unanswered-calls.ts'
-import { joinUnusedHandlers, listUnusedInShard } from './unused-handlers.ts'
+import { describeIdleSearch, joinUnusedHandlers, listUnusedInShard } from './unused-handlers.ts'
 
 /** Forgets what earlier searches and runs have recorded. */
 export function resetWarnings(scenario: Scenario): void {
@@ -73,7 +73,11 @@ export function judgeVacuity(
   scenario: Scenario,
   warnings: readonly Diagnostic[],
   emitted: readonly Diagnostic[],
-  { isComplete, hasOtherCheck }: Record<'isComplete' | 'hasOtherCheck', boolean>,
+  {
+    isComplete,
+    hasOtherCheck,
+    depth,
+  }: { isComplete: boolean; hasOtherCheck: boolean; depth: number },
 ): Diagnostic[] {
   const variant = selectCheckedVariant(scenario)
   const listSubjects = (code: DiagnosticCode) =>
@@ -85,9 +89,14 @@ export function judgeVacuity(
     else if (subjects.includes(name)) idle.set(name, 'unexercised')
   // A search ends once it has shown the expected violations.
   const extent = isComplete ? 'whole' : 'sample'
+  // An ignored message was delivered, and has its own diagnostic.
+  const hasIgnoredMessage = emitted.some(({ code }) => code === 'unhandled-message')
   return [
     ...joinUnusedHandlers(warnings, isComplete),
     ...describeIdleProperties(variant.holds, { idle, extent, hasOtherCheck, where: 'the search' }),
+    ...(isComplete && !hasOtherCheck && !hasIgnoredMessage
+      ? describeIdleSearch(variant, listSubjects('never-ran'), depth)
+      : []),
     ...markMisspeltHandlers(emitted, variant, isComplete ? listSubjects('never-ran') : []),
   ]
 }

@@ -35,6 +35,30 @@ export function createCase(library, name, diagnostics?) {
     initial: () => ({}),
     on: { ping: (_state, _message, ctx) => ctx.reply({ type: 'pong' }) },
   })
+  const member = defineNode('member', {
+    initial: () => ({ peers: 0, leads: false }),
+    boot(_state, ctx) {
+      ctx.broadcast({ type: 'hello' })
+      ctx.after(ms(150), 'elect')
+    },
+    on: { hello: (state) => state.peers++ },
+    timeout: {
+      elect(state) {
+        state.leads = true
+      },
+    },
+  })
+  const flickering = defineNode('flickering', {
+    initial: () => ({}),
+    boot: (_state, ctx) => ctx.after(ms(1), 'set'),
+    timeout: {
+      set(state, ctx) {
+        if (ctx.random.chance(1, 4)) state.rare = 1
+        ctx.after(ms(1), 'clear')
+      },
+      clear: (state) => delete state.rare,
+    },
+  })
   const atMost = (limit) => always(`at most ${limit}`, counter, ([{ total }]) => total <= limit)
   const idle = library.alwaysWithMemory(
     'idle',
@@ -76,6 +100,21 @@ export function createCase(library, name, diagnostics?) {
         atMost(2),
         library.traceProperty('counts', { memory: () => 0, onOutput: () => true }),
       ],
+    },
+    'nodes without work': { nodes: { echo: echo() }, holds: [always('any', echo, () => true)] },
+    'an end before the first timer': {
+      nodes: { a: member(), b: member() },
+      holds: [always('one leader', member, (all) => !all.every(({ leads }) => leads))],
+    },
+    'a renamed field': {
+      holds: [always('small', counter, ([{ total, sum }]) => total <= 2 && !(sum > 2))],
+    },
+    'a field that is rare and brief': {
+      nodes: { a: flickering() },
+      holds: [always('small', flickering, ([{ rare }]) => !(rare > 1))],
+    },
+    'a predicate that probes for fields': {
+      holds: [always('short', counter, (all) => JSON.stringify(all).length < 99)],
     },
     'no injected fault': { faults: [never] },
     'an idle fault beside another': {

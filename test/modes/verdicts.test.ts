@@ -1,12 +1,12 @@
 // Each reason not to pass, and each exception, in each front end.
 
+import * as fc from 'fast-check'
 import * as lightcone from 'lightcone'
 import { check, plans } from 'lightcone/fast-check'
 import { simulated } from 'lightcone/inline'
 import { raftInvariants, raftSafety } from 'lightcone/raft'
-import 'lightcone/vitest'
-import * as fc from 'fast-check'
-import { afterAll, describe, expect, it } from 'vitest'
+import { testSuite } from 'lightcone/vitest'
+import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { listSeeds, runCampaign } from '../../src/explore/campaign.ts'
 import { decideCampaign } from '../../src/explore/verdict.ts'
 import { summarizeSeeds } from '../../src/runner/reports/seed-summary.ts'
@@ -68,6 +68,21 @@ const rows: readonly Row[] = [
     except: { verify: null },
   },
   { name: 'an empty view', verdicts: withEnoughSeeds, key: 'not-exercised:rises/view' },
+  { name: 'nodes without work', verdicts: unlessNamed, key: 'not-exercised:handlers' },
+  {
+    name: 'an end before the first timer',
+    verdicts: unlessNamed,
+    key: 'not-exercised:one leader/until',
+    except: { verify: null },
+  },
+  {
+    name: 'a renamed field',
+    verdicts: withEnoughSeeds,
+    key: 'suspicious-code:small/sum',
+    except: { verify: null },
+  },
+  { name: 'a field that is rare and brief', verdicts: always('passed') },
+  { name: 'a predicate that probes for fields', verdicts: always('passed') },
   { name: 'a misspelt handler', verdicts: unlessNamed, key: 'unhandled-message:counter/pong' },
   { name: 'a primitive memory', verdicts: always('undecided'), key: 'suspicious-code' },
   {
@@ -217,6 +232,40 @@ describe.for(Object.keys(frontEnds) as FrontEnd[])('%s', (frontEnd) => {
   }
 })
 
+describe.for([
+  ['every profile leaves a property idle', 'none', {}, true],
+  ['one profile exercises a property', 'some', {}, false],
+  ['an idle property is accepted', 'none', { 'not-exercised:idle': 'off' }, false],
+] as const)('testSuite, if %s', ([, activeProfile, diagnostics, isUndecided]) => {
+  const { nodes, holds, until } = create('nothing wrong')
+  const suite = lightcone.scenario({ faults: 'some' }, ({ faults }) => {
+    const observe = () => (faults === activeProfile ? true : null)
+    const idle = lightcone.alwaysWithMemory('idle', nodes.counter, () => ({}), observe)
+    const swarm = { faults: ['some', 'all'] }
+    return { title: 'Suite', nodes, until, holds: [...holds, idle], swarm, diagnostics }
+  })
+  // The test of the last profile answers for all.
+  const errors: string[] = []
+  beforeEach(({ task }) => {
+    Object.assign(task, { fails: isUndecided && task.name.endsWith('=all') })
+  })
+  afterEach(({ task }) => {
+    errors.push(...(task.result?.errors ?? []).map(({ message }) => message))
+  })
+  testSuite(suite, { seeds: 20, corpus: false })
+  afterAll(() => {
+    expect(errors).toHaveLength(Number(isUndecided))
+    for (const error of errors)
+      expect(error).toMatch(/All fault profiles together.*not-exercised:idle/s)
+  })
+})
+
+it('a search whose bounds exclude every step is undecided', () => {
+  const { verdict, diagnostics } = verify({ ...create('nothing wrong'), verify: { timeouts: 0 } })
+  expect(verdict).toBe('undecided')
+  expect(listKeys(diagnostics!)).toContain('not-exercised:handlers')
+})
+
 describe('an inline test', () => {
   const idle = lightcone.traceProperty('idle', { memory: () => null, onOutput: () => true })
   const run = (options) =>
@@ -306,6 +355,26 @@ describe('check', () => {
       )
     },
   )
+
+  it('makes more plans before it fails a few for a missed goal', () => {
+    const node = lightcone.defineNode('node', {
+      initial: () => ({}),
+      boot: (_state, ctx) => ctx.note(ctx.random.chance(1, 20) ? 'rare' : 'usual'),
+    })
+    const reaches = [lightcone.sometimes('rare')]
+    const subject = lightcone.scenario({ title: 'Rare', nodes: { a: node() }, until: 1, reaches })
+    for (const seed of [1, 2, 3]) check(subject, { ...quick, seed, runs: 1 })
+    const missed = create('a goal that is never reached')
+    expect(() => check(missed, { ...options, runs: 5 })).toThrow('not reached in 100 seeds')
+    expect(() => check(missed, options)).toThrow('not reached in 20 seeds')
+  })
+
+  it('is undecided if assert sees only nodes without work', () => {
+    const subject = { ...create('nodes without work'), holds: [] }
+    expect(() => check(subject, { ...options, assert: () => true })).toThrow(
+      'may have no operations',
+    )
+  })
 
   it('accepts plans that leave the faults out', () => {
     const subject = create('no injected fault')

@@ -1,9 +1,8 @@
 // Runs the seeds of `lightcone ui`, and sums up their result for the terminal.
 
-import type { Batch } from '../../explore/batch.ts'
 import { Campaign, forbidViolations, listSeeds } from '../../explore/campaign.ts'
 import { describeReasons } from '../../explore/reason-text.ts'
-import { decideCampaign } from '../../explore/verdict.ts'
+import { decideCampaign, hasReason } from '../../explore/verdict.ts'
 import { formatDiagnostic, isErrorLevel } from '../../simulator/kernel/diagnostics.ts'
 import { hasProperties, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
@@ -23,38 +22,38 @@ interface SeedSummary {
   readonly summary: string
 }
 
+const marks = { passed: '✓', failed: '✗', undecided: '?' } as const
+
 export function summarizeSeeds(
   scenario: Scenario,
   request: SeedRequest,
   vitals?: Int32Array,
 ): SeedSummary {
-  const { failing, undecided, batch } = runSeeds(scenario, request.seeds, request.shownSeed, vitals)
-  const summary = failing
-    ? `✗ ${failing.violations[0]!.property}, with seed ${failing.plan.seed}`
-    : undecided.size > 0
-      ? `? ${undecided.size} undecided, such as seed ${[...undecided][0]}`
-      : summarize(scenario, batch, request)
-  return { failing, summary }
-}
-
-/** Gives the verdict of seeds of which none has failed. */
-function summarize(scenario: Scenario, batch: Batch, { seeds, namesOneSeed }: SeedRequest): string {
+  const { seeds, shownSeed, namesOneSeed } = request
+  const { failing, undecided, batch } = runSeeds(scenario, seeds, shownSeed, vitals)
   const count = countSeeds(seeds)
   // By default, the command runs 100 seeds, whatever the scenario declares.
   const mayMissGoals = namesOneSeed || count < (scenario.seeds ?? 0)
   const decision = decideCampaign(scenario, batch, {
     extent: namesOneSeed ? 'sample' : 'whole',
     tolerates: mayMissGoals ? ['not-shown', 'not-reached'] : [],
+    // The command shows an expected violation like any other.
+    reasons: failing ? ['violated'] : [],
   })
-  if (decision.verdict === 'passed') {
-    const passes = count === 1 ? `seed ${seeds.first} passes` : `${count} seeds pass`
-    return `✓ ${passes}${hasProperties(scenario) ? '' : ', but no property is checked'}`
+  function describe(): string {
+    if (decision.verdict === 'passed') {
+      const passes = count === 1 ? `seed ${seeds.first} passes` : `${count} seeds pass`
+      return `${passes}${hasProperties(scenario) ? '' : ', but no property is checked'}`
+    }
+    if (failing) return `${failing.violations[0]!.property}, with seed ${failing.plan.seed}`
+    if (decision.verdict === 'undecided' && hasReason(decision, 'undecided-runs'))
+      return `${undecided.size} undecided, such as seed ${[...undecided][0]}`
+    return [
+      ...describeReasons(scenario, batch, decision),
+      ...decision.diagnostics.filter(isErrorLevel).map(formatDiagnostic),
+    ].join('\n  ')
   }
-  const lines = [
-    ...describeReasons(scenario, batch, decision),
-    ...decision.diagnostics.filter(isErrorLevel).map(formatDiagnostic),
-  ]
-  return `${decision.verdict === 'failed' ? '✗' : '?'} ${lines.join('\n  ')}`
+  return { failing, summary: `${marks[decision.verdict]} ${describe()}` }
 }
 
 /** Runs the seeds, the shown one first, until one violates a property, expectedly or not. */

@@ -224,6 +224,16 @@ export const diagnosticCases = {
     meaning:
       'A listed property was never exercised, or a history has no completed operation. See [the exceptions](#what-a-pass-must-have-checked).',
   },
+  'idle-nodes': {
+    code: 'not-exercised',
+    level: 'error',
+    meaning: 'Your nodes have handlers, but no run or step called any of them.',
+  },
+  'missing-field': {
+    code: 'suspicious-code',
+    level: 'error',
+    meaning: 'A property of states reads a field that no state of any seed has.',
+  },
   'no-fault': {
     code: 'not-exercised',
     level: 'error',

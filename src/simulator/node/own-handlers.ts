@@ -22,6 +22,9 @@ export type HandlerUses = Readonly<Record<string, number>>
 interface HasDefinition {
   readonly definition: {
     readonly ownHandlers?: OwnHandlers
+    readonly isUserKind?: boolean
+    readonly isReal?: boolean
+    readonly isExternal?: boolean
     readonly holding: { readonly kinds: readonly HasDefinition[] } | null
   }
 }
@@ -110,4 +113,27 @@ export function listUnusedHandlers(uses: HandlerUses = {}): string[] {
 export function describeUnusedHandlers(labels: readonly string[]): Diagnostic[] {
   const message = `never ran: ${labels.toSorted().join(', ')}`
   return labels.length === 0 ? [] : [{ code: 'never-ran', subject: 'handlers', message }]
+}
+
+/** Whether the user has written every node, so that no handler can run without a record. */
+export function hasOnlyOwnNodes({
+  nodes,
+}: {
+  readonly nodes: Readonly<Record<string, HasDefinition>>
+}): boolean {
+  const isOwn = ({
+    definition: { isUserKind, isReal, isExternal, holding },
+  }: HasDefinition): boolean =>
+    isUserKind === true && !isReal && !isExternal && (holding?.kinds ?? []).every(isOwn)
+  return Object.values(nodes).every(isOwn)
+}
+
+/** The error of a test whose nodes handled nothing. */
+export function describeIdleNodes(where: string, likelyCauses: string): Diagnostic {
+  return {
+    code: 'not-exercised',
+    case: 'idle-nodes',
+    subject: 'handlers',
+    message: `no handler of a message or a timer ran in ${where}, so the nodes were not tested. ${likelyCauses}`,
+  }
 }

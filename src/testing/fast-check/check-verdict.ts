@@ -1,9 +1,10 @@
 // The end of a `check` in which no plan has failed.
 
 import { listSkippedDistributions } from '../../explore/batch-diagnostics.ts'
+import { hasFewSeeds } from '../../explore/idle-checks.ts'
 import { formatLongRuns } from '../../explore/long-runs.ts'
 import { describeMissingProperties, describeReasons } from '../../explore/reason-text.ts'
-import { decideCampaign, type TolerableReason } from '../../explore/verdict.ts'
+import { decideCampaign, hasReason, type TolerableReason } from '../../explore/verdict.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { hasProperties, type Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { describeEmptyHistory, type HistorySamples } from '../history-samples.ts'
@@ -19,8 +20,14 @@ interface Findings {
   readonly diagnostics: readonly Diagnostic[]
 }
 
-/** @throws Error unless the plans together pass. */
-export function concludeCheck(context: CheckContext, findings: Findings): void {
+/**
+ * Returns `too few plans` if they have missed a goal, and only more could tell whether it is rare.
+ * @throws Error unless the plans together pass.
+ */
+export function concludeCheck(
+  context: CheckContext,
+  findings: Findings,
+): 'passed' | 'too few plans' {
   const { scenario, campaign, options } = context
   const { plan, path, assert } = options
   const { batch } = campaign
@@ -48,10 +55,17 @@ export function concludeCheck(context: CheckContext, findings: Findings): void {
     tolerates,
     diagnostics: [...findings.diagnostics, ...listUncheckedParts(context, findings)],
   })
+  if (
+    hasReason(decision, 'not-shown', 'not-reached') &&
+    hasFewSeeds(scenario, options.runs) &&
+    scenario.seeds === undefined
+  )
+    return 'too few plans'
   const error = reportDecision(decision, describeReasons(judged, batch, decision))
   if (error !== null) throw error
   printCallCoverage(scenario, batch)
   if (campaign.tally.longRuns) console.log(formatLongRuns(campaign.tally))
+  return 'passed'
 }
 
 /** fast-check's plans are not a fair sample, so they decide no statistic. */

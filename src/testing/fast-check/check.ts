@@ -141,8 +141,9 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
       ...(chosenRuns === undefined ? describeFewerPlans(scenario) : []),
       ...describeFailedScript(scenario, property, scriptRuns),
     ]
-    concludeCheck(context, { results, histories, diagnostics })
-    noteUnusedStep(scenario.title)
+    if (concludeCheck(context, { results, histories, diagnostics }) === 'passed')
+      noteUnusedStep(scenario.title)
+    else check(scenario, { ...options, runs: defaultRuns })
     return
   }
   printDiagnostics(scenario, context.campaign.batch.diagnostics)

@@ -93,7 +93,8 @@ describe('eventuallyAlways in a bounded search', () => {
   })
 
   it.each([{ timeouts: 0 }, { mayFire: [] }])('fires no timer that %j excludes', (bounds) => {
-    expect(verifyCounter(({ count }) => count === 0, bounds).verdict).toBe('verified')
+    const { verdicts, unsettled } = verifyCounter(({ count }) => count === 0, bounds)
+    expect([verdicts, unsettled]).toEqual([{ goal: 'verified' }, {}])
   })
 
   it.for([

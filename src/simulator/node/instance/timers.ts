@@ -74,6 +74,10 @@ export class Timers {
     if (id !== undefined) this.timers[id]!.deadline = null
   }
 
+  get isAnySet(): boolean {
+    return this.timers.some(({ deadline }) => deadline !== null)
+  }
+
   getGeneration(id: number): number {
     return this.timers[id]!.generation
   }
