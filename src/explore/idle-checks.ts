@@ -47,6 +47,7 @@ export function selectGaps(diagnostics: readonly Diagnostic[]): Diagnostic[] {
     'misspelt-handler',
     'idle-nodes',
     'missing-field',
+    'idle-input',
   ]
   return diagnostics.filter((diagnostic) => cases.includes(diagnostic.case))
 }
@@ -58,6 +59,8 @@ const absenceCases: readonly Diagnostic['case'][] = [
   'unreached-check',
   'idle-commands',
   'missing-value',
+  'unknown-host',
+  'broken-task',
 ]
 
 /** Gives those errors the level of their code, for one run or a sample: another run may differ. */

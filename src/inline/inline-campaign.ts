@@ -39,7 +39,7 @@ import type { AssertionCoverage } from './checks/assertion-coverage.ts'
 import { isSameRun, requireSameRun } from './checks/determinism-check.ts'
 import { skippedCleanupNote, TestDiagnostics } from './checks/test-diagnostics.ts'
 import { recordTimerOrigins } from './checks/timer-origins.ts'
-import { listProblemsOfPass } from './checks/vacuous-pass.ts'
+import { describeIdleInputs, listProblemsOfPass } from './checks/vacuous-pass.ts'
 import type { OuterProperty } from './generated/outer-property.ts'
 import { describeLostOperation } from './generated/saved-operations.ts'
 import { recordDrawingPackages } from './globals/random-pools.ts'
@@ -443,13 +443,12 @@ export class InlineCampaign {
   /** Fails a test whose properties are unmet across all seeds, or whose runs checked nothing. */
   private requireMeaningfulPass(batch: Batch): void {
     const { scenario, inline, options, runs } = this
-    const problems = listProblemsOfPass(
-      inline,
-      options,
-      batch,
-      runs,
-      this.outerProperty !== undefined,
-    )
+    const idle = describeIdleInputs(inline, options, batch, runs)
+    const isOneInput = this.outerProperty !== undefined
+    // Other inputs or shards may make up for these, so a part of a test does not report them itself.
+    const isPart = isOneInput || this.limits.isSharded
+    if (!isPart) for (const diagnostic of idle) this.diagnostics.found.add(diagnostic)
+    const problems = listProblemsOfPass(scenario, batch, isPart ? idle : [], isOneInput)
     const isViolated = evaluateBatch(scenario, batch).violated.length > 0
     const fatal = isViolated ? problems : (this.outerProperty?.filterProblems(problems) ?? problems)
     if (fatal.length === 0) return

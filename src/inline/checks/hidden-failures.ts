@@ -2,30 +2,52 @@
 // or a pending `finally` kept the error. A failure is noticed when its error is constructed, since
 // nothing reports a caught exception. It is forgotten if the test turns out to expect that error.
 //
-// When the run ends, a remaining failure fails it if it is a check of the test, unless the body has
-// retried it. Any other gets a warning: the code under test may validate its input with `assert`.
+// When the run ends, a remaining failure fails it if it is a check of the test, unless the test has
+// retried or replaced it. Any other gets a warning: the code under test may validate its input with
+// `assert`.
 
 import { AssertionError } from 'node:assert'
+import { types } from 'node:util'
 import { formatRunName } from '../../explore/run-name.ts'
-import { emitFailureHint } from '../../simulator/kernel/diagnostics.ts'
-import { isUserPath, parseFrames } from '../../simulator/kernel/stack-frames.ts'
+import {
+  applyLevels,
+  type Diagnostic,
+  type DiagnosticLevels,
+  emitFailureHint,
+  isErrorLevel,
+} from '../../simulator/kernel/diagnostics.ts'
+import { isUserPath, parseFrames, type StackFrame } from '../../simulator/kernel/stack-frames.ts'
 import type { SimulatedEnvironment } from '../../simulator/simulation/loop/simulated-environment.ts'
 import type { VirtualFunction } from '../globals/wrappers.ts'
 import { isInCondition } from '../run/conditions.ts'
 import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
 import type { RunState } from '../run/run-state.ts'
 import { type CapturedStack, captureStack, findUserFrame, withoutStacks } from '../stack-frames.ts'
-import { findCustomMatcherError, findVitestExports } from '../vitest/vitest-state.ts'
+import { findCustomMatcherError, findVitestExports, isChaiError } from '../vitest/vitest-state.ts'
 
 /** Every run's stack traces have this many frames, so a run and its repetition agree on them. */
 const callersMax = 5
+
+const caughtCheck: Diagnostic = {
+  code: 'hidden-failure',
+  case: 'caught-check',
+  subject: 'assertion',
+  message: '',
+}
 
 export function noteFailedAssertion(node: Incarnation, error: Error): void {
   const { run, name, eventCount } = node
   if (run.isAwaitingExits) return
   // vitest itself reports the failure of `expect.soft`.
   const isExcused = !(error instanceof AssertionError) && run.latestExpect?.soft === true
-  run.failedAssertions.set(error, { node: name, eventCount, isExcused })
+  const isReplaceable = !(error instanceof AssertionError) && !isChaiError(error)
+  run.failedAssertions.set(error, { node: name, eventCount, isExcused, isReplaceable })
+}
+
+/** Call it if an error of chai comes from a comparison, and not from `expect.fail`. */
+export function noteFailedComparison({ run }: Incarnation, error: unknown): void {
+  const failure = run.failedAssertions.get(error as Error)
+  if (failure !== undefined) failure.isReplaceable = true
 }
 
 const observedError = new Proxy(Error, {
@@ -52,11 +74,23 @@ export function observeAssertionErrors(): void {
 }
 
 /** Wraps a check such as `assert.throws`: what fails during a call that passes is expected. */
-export const expectErrors: VirtualFunction = ({ run: { failedAssertions } }, _, callOriginal) => {
-  const { size } = failedAssertions
+export const expectErrors: VirtualFunction = ({ run }, _, callOriginal) => {
+  const { size } = run.failedAssertions
   const result = callOriginal()
-  for (const error of [...failedAssertions.keys()].slice(size)) failedAssertions.delete(error)
+  keepFirstFailures(run, size)
   return result
+}
+
+/** A custom matcher may catch the failures of its own checks. An async one has not passed yet. */
+export function callMatcherWithChecks({ run }: Incarnation, call: () => unknown): unknown {
+  const { size } = run.failedAssertions
+  const result = call()
+  if (!types.isPromise(result)) keepFirstFailures(run, size)
+  return result
+}
+
+function keepFirstFailures({ failedAssertions }: RunState, count: number): void {
+  for (const error of [...failedAssertions.keys()].slice(count)) failedAssertions.delete(error)
 }
 
 /**
@@ -64,6 +98,11 @@ export const expectErrors: VirtualFunction = ({ run: { failedAssertions } }, _, 
  * Other failures have reached a `catch` by mistake, as in `try { await call(); expect.fail() }`.
  */
 export function forgetInspectedError({ run }: Incarnation, value: unknown): void {
+  const isAbout = (error: Error) =>
+    [error, error.message, error.name, `${error.name}: ${error.message}`].includes(value as Error)
+  for (const error of run.taskErrors.keys()) if (isAbout(error)) run.taskErrors.delete(error)
+  for (const [error, failure] of run.failedAssertions)
+    if (isAbout(error)) failure.isReplaceable = false
   if (!run.failedAssertions.has(value as Error)) return
   if (value instanceof AssertionError && value.operator !== 'fail')
     run.failedAssertions.delete(value)
@@ -73,8 +112,11 @@ export function forgetInspectedError({ run }: Incarnation, value: unknown): void
  * Call it when a matcher begins. If the body has waited since that line failed, this is a retry. On
  * another node, it is a stub's check of another request, which says nothing about the first.
  */
-export function excuseRetriedExpect({ run, name, eventCount, instance }: Incarnation): void {
-  if (run.failedAssertions.size === 0 || !instance.spec.definition.isDriver) return
+export function excuseRetriedExpect(node: Incarnation): void {
+  const { run, name, eventCount, instance } = node
+  if (run.failedAssertions.size === 0) return
+  excuseReplacedExpect(node)
+  if (!instance.spec.definition.isDriver) return
   let line: string | undefined
   for (const [error, failure] of run.failedAssertions) {
     const hasWaited = failure.eventCount < eventCount || isInCondition()
@@ -82,6 +124,35 @@ export function excuseRetriedExpect({ run, name, eventCount, instance }: Incarna
     line ??= findLine(captureStack())
     failure.isExcused = line !== undefined && line === findLine(error)
   }
+}
+
+/** In `try { expect(…) } catch { expect(…) }`, the same function goes on at once to a later check. */
+function excuseReplacedExpect({ run, name, eventCount }: Incarnation): void {
+  let current: StackFrame[] | undefined
+  for (const [error, failure] of run.failedAssertions) {
+    const isRecent = failure.node === name && failure.eventCount === eventCount
+    if (failure.isExcused || !failure.isReplaceable || !isRecent) continue
+    current ??= listTestCallers(run, captureStack())
+    failure.isExcused = isLaterInSameCall(listTestCallers(run, error), current)
+  }
+}
+
+/** Lists a check and its direct callers, outermost first. Empty if one is not in the test's files. */
+function listTestCallers({ testFiles }: RunState, { stack }: CapturedStack): StackFrame[] {
+  const frames = parseFrames(stack)
+  const isInTest = ({ path }: StackFrame) => testFiles?.includes(path) === true
+  const callers = takeDirectCallers(frames, frames.findIndex(isInTest))
+  return callers.every(isInTest) ? callers.reverse() : []
+}
+
+/** The two checks may also be in two helpers that one function calls. */
+function isLaterInSameCall(earlier: readonly StackFrame[], later: readonly StackFrame[]): boolean {
+  const fork = earlier.findIndex(({ text }, depth) => text !== later[depth]?.text)
+  if (fork < 0 || earlier.length !== later.length) return false
+  const [from, to] = [earlier[fork]!, later[fork]!]
+  return (
+    from.functionName === to.functionName && (to.line - from.line || to.column - from.column) > 0
+  )
 }
 
 function findLine(captured: CapturedStack): string | undefined {
@@ -93,9 +164,14 @@ function findLine(captured: CapturedStack): string | undefined {
  * Fails the run with the first check of the test that has failed in it, if there is one.
  * @param lastEvent The test node's `eventCount` when the body returned.
  */
-export function failIfHidden({ run, name }: Incarnation, lastEvent: number): void {
+export function failIfHidden(
+  { run, name }: Incarnation,
+  lastEvent: number,
+  levels: DiagnosticLevels | undefined,
+): void {
   const { testFiles, failedAssertions } = run
-  if (testFiles === null || run.failure !== null) return
+  if (testFiles === null || run.failure !== null || failedAssertions.size === 0) return
+  if (!applyLevels([caughtCheck], levels).some(isErrorLevel)) return
   for (const [error, failure] of failedAssertions) {
     if (error instanceof AssertionError && !failure.isExcused) {
       const isInTest = listCallerPaths(error).map((path) => testFiles.includes(path))
@@ -106,7 +182,7 @@ export function failIfHidden({ run, name }: Incarnation, lastEvent: number): voi
     }
     if (failure.isExcused) continue
     emitFailureHint(
-      `This check failed on '${failure.node}', but a catch or a pending finally hid its error. To retry a check, use expect.poll or sim.until. To fail a call on purpose, throw an ordinary Error.`,
+      `This check failed on '${failure.node}', but a catch or a pending finally hid its error. To retry a check, use expect.poll or sim.until. To fail a call on purpose, throw an ordinary Error. To accept this, set diagnostics: { 'hidden-failure:assertion': 'off' }.`,
     )
     run.fail(error)
     return
@@ -119,10 +195,14 @@ function listCallerPaths({ stack }: Error): string[] {
   const start = frames.findIndex(
     ({ path }) => isUserPath(path) || path.startsWith('node:internal/deps/'),
   )
+  return takeDirectCallers(frames, start).map(({ path }) => path)
+}
+
+function takeDirectCallers(frames: readonly StackFrame[], start: number): StackFrame[] {
   if (start < 0) return []
   const callers = frames.slice(start, start + callersMax)
   const end = callers.findIndex(({ path, isAsync }, at) => at > 0 && (isAsync || !isUserPath(path)))
-  return (end < 0 ? callers : callers.slice(0, end)).map(({ path }) => path)
+  return end < 0 ? callers : callers.slice(0, end)
 }
 
 /** Returns a warning about the first hidden failure of a run that passed. */

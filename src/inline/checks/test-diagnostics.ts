@@ -160,6 +160,9 @@ export class TestDiagnostics {
 
   private addUncheckedCode(): void {
     const { coverage, found } = this
+    const { unknownHosts, brokenTasks } = this.inline.getObservations()
+    for (const diagnostic of [...unknownHosts.describe(), ...brokenTasks.describe()])
+      found.add(diagnostic)
     for (const name of this.readValues)
       if (!this.definedValues.has(name))
         found.add({

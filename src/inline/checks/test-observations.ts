@@ -1,9 +1,12 @@
 // What is observed in every run of a test, including the guided runs and those that repeat another.
 
+import { findHostUsage, type HostUsage } from '../../programs/sockets/host-usage.ts'
 import { mergeFlag } from '../fakes/fake-usage.ts'
 import type { TestRun } from '../run/test-run.ts'
+import { BrokenTasks, listTaskOutcomes, type TaskOutcomes } from './broken-tasks.ts'
 import { describeHiddenFailure } from './hidden-failures.ts'
 import { type DelayUse, IdleFaults, listDelayUses } from './idle-faults.ts'
+import { UnknownHosts } from './unknown-hosts.ts'
 
 export interface RunObservations {
   readonly delays: readonly DelayUse[]
@@ -13,6 +16,8 @@ export interface RunObservations {
   readonly hasCommands: boolean
   readonly hasRunCommand: boolean
   readonly tried: readonly string[]
+  readonly hosts: HostUsage | undefined
+  readonly tasks: TaskOutcomes
 }
 
 export function observeRun(run: TestRun): RunObservations {
@@ -25,12 +30,16 @@ export function observeRun(run: TestRun): RunObservations {
     hasRunCommand: run.commands.some(({ hasRan }) => hasRan),
     delays: listDelayUses(run),
     tried: state.tried,
+    hosts: findHostUsage(state.environment),
+    tasks: listTaskOutcomes(state),
     hiddenFailure: hasPassed ? describeHiddenFailure(state) : undefined,
   }
 }
 
 export class TestObservations {
   readonly idleFaults = new IdleFaults()
+  readonly unknownHosts = new UnknownHosts()
+  readonly brokenTasks = new BrokenTasks()
   /** Describes the first assertion that failed in a run, without failing it. */
   hiddenFailure: string | undefined
   /** For each fake that was used, whether it got a call in some run. */
@@ -52,6 +61,8 @@ export class TestObservations {
     for (const [name, isLoaded] of loadedModules) mergeFlag(this.loadedModules, name, isLoaded)
     for (const delay of delays) this.idleFaults.add(delay)
     for (const kind of run.tried) this.tried.add(kind)
+    if (run.hosts) this.unknownHosts.add(run.hosts)
+    this.brokenTasks.add(run.tasks)
     this.hiddenFailure ??= hiddenFailure
   }
 }

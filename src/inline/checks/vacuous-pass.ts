@@ -5,7 +5,11 @@ import { hasEffectiveFault } from '../../explore/systematic/call-coverage.ts'
 import { isBetweenNodes } from '../../explore/systematic/call-sites.ts'
 import { type CampaignScope, type Decision, decideCampaign } from '../../explore/verdict.ts'
 import { failsCalls } from '../../simulator/faults/service-faults.ts'
-import { formatDiagnostic, isErrorLevel } from '../../simulator/kernel/diagnostics.ts'
+import {
+  type Diagnostic,
+  formatDiagnostic,
+  isErrorLevel,
+} from '../../simulator/kernel/diagnostics.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
@@ -15,27 +19,42 @@ import type { SimulatedOptions } from '../simulated-options.ts'
 
 /**
  * Lists the reasons why a test must not pass, although none of its runs has failed.
- * @param runs Those of the seeds.
  * @param isOneInput Whether a fast-check property runs the test for each of many inputs.
  */
 export function listProblemsOfPass(
+  scenario: Scenario,
+  batch: Batch,
+  diagnostics: readonly Diagnostic[],
+  isOneInput: boolean,
+): string[] {
+  // An error among the diagnostics follows when the test ends, unless this is one input of many.
+  const decision = decideTest(scenario, batch, {
+    extent: isOneInput ? 'part' : 'sample',
+    diagnostics,
+    select: selectGaps,
+  })
+  return [
+    ...describeReasons(scenario, batch, decision),
+    ...decision.diagnostics.filter(isErrorLevel).map(formatDiagnostic),
+  ]
+}
+
+/**
+ * Describes the faults and operations that had no effect in any run.
+ * @param runs Those of the seeds.
+ */
+export function describeIdleInputs(
   inline: InlineScenario,
   options: SimulatedOptions,
   batch: Batch,
   runs: readonly Run[],
-  isOneInput: boolean,
-): string[] {
+): Diagnostic[] {
   const { scenario } = inline
-  // An error among the diagnostics follows when the test ends, unless this is one input of many.
-  const decision = decideTest(scenario, batch, {
-    extent: isOneInput ? 'part' : 'sample',
-    select: selectGaps,
-  })
-  const problems = [
-    ...describeReasons(scenario, batch, decision),
-    ...decision.diagnostics.filter(isErrorLevel).map(formatDiagnostic),
-  ]
-  problems.push(...inline.getObservations().idleFaults.describe(runs.length))
+  const found: Diagnostic[] = []
+  const add = (subject: string, ...lines: string[]) =>
+    found.push({ code: 'not-exercised', case: 'idle-input', subject, message: lines.join('\n') })
+  const idleDelays = inline.getObservations().idleFaults.describe(runs.length)
+  if (idleDelays.length > 0) add('delayMessages', ...idleDelays)
   const hasTimedFaults = runs.some(({ plan }) =>
     selectVariant(scenario, plan).faults.some((source) => 'at' in source || 'generate' in source),
   )
@@ -50,7 +69,8 @@ export function listProblemsOfPass(
     .find(({ service }) => !(allowsIdleRaces && service.delaysManyCalls))
   const failingPrograms = batch.diagnostics?.filter(({ code }) => code === 'failing-program') ?? []
   if (source !== undefined && !hasFailedCall)
-    problems.push(
+    add(
+      source.name,
       `${source.name} found no call to fail. Make requests between nodes before the faults end, and check its options. Make an in-memory fake a node with sim.fake, and call async methods of its result (see docs/fakes.md). If the code has nothing to delay or fail, remove ${source.name}.`,
       ...[...inline.listFakeWarnings(), ...failingPrograms].map(
         ({ message }) => `Warning: ${message}`,
@@ -58,21 +78,23 @@ export function listProblemsOfPass(
     )
   const meetsFault = ({ plan, endedAt }: Run) => plan.faults.some(({ at }) => at <= endedAt)
   if (hasTimedFaults && runs.length > 1 && !hasFailedCall && !runs.some(meetsFault))
-    problems.push(
+    add(
+      'faults',
       `The test finished before its first fault in all ${formatSeedCount(runs.length)}. Make faults more frequent, set healAt near the test's duration, or make the test longer.`,
     )
   const hasOperations = ({ plan }: Run) => Object.values(plan.operations).flat().length > 0
   if (options.operations !== undefined && runs.length > 1 && !runs.some(hasOperations))
-    problems.push(
+    add(
+      'operations',
       `The option operations returned an empty list in all ${formatSeedCount(runs.length)}.`,
     )
-  return problems
+  return found
 }
 
 /** Every run exercises the property that the body ends, so it does not count as a check. */
 export function decideTest(scenario: Scenario, batch: Batch, scope: CampaignScope): Decision {
   const holds = scenario.holds.filter(({ name }) => name !== terminationName)
-  // `listProblemsOfPass` has its own rule for the faults of calls.
+  // `describeIdleInputs` has its own rule for the faults of calls.
   const mayLackFaults = scenario.faults.some(failsCalls)
   return decideCampaign({ ...scenario, holds }, batch, { mayLackFaults, ...scope })
 }

@@ -17,7 +17,7 @@ export function trackAssertion({ run }: Incarnation, pending: unknown): Promise<
 
 const rejects: VirtualFunction = (node, args: unknown[], callOriginal) => {
   const expectRejection = (result: unknown) => {
-    if (types.isPromise(result)) result.catch((error) => node.run.failedAssertions.delete(error))
+    if (types.isPromise(result)) result.catch((error) => node.run.expectError(error))
     return result
   }
   const [subject] = args

@@ -3,6 +3,7 @@
 
 import { types } from 'node:util'
 import {
+  callMatcherWithChecks,
   excuseRetriedExpect,
   expectErrors,
   forgetInspectedError,
@@ -50,13 +51,12 @@ function callMatcher(
   call: () => unknown,
 ): unknown {
   const { node, value } = expectation
-  const { unmatchedExpects, failedAssertions } = node.run
-  unmatchedExpects.delete(expectation)
+  node.run.unmatchedExpects.delete(expectation)
   excuseRetriedExpect(node)
   if (modifiers.every((modifier) => modifier === 'not'))
     warnOfPromise({ value, matcher, expected, isNegated: modifiers.length > 0 })
   if (modifiers.includes('rejects') && types.isPromise(value))
-    value.catch((error) => failedAssertions.delete(error))
+    value.catch((error) => node.run.expectError(error))
   const noteAndThrow = (error: unknown): never => {
     if (types.isNativeError(error)) noteFailedAssertion(node, error)
     throw error
@@ -64,7 +64,7 @@ function callMatcher(
   try {
     const result = matcher.startsWith('toThrow')
       ? expectErrors(node, [] as never, call, undefined as never)
-      : call()
+      : callMatcherWithChecks(node, call)
     return types.isPromise(result) ? trackAssertion(node, result.catch(noteAndThrow)) : result
   } catch (error) {
     return noteAndThrow(error)

@@ -4,6 +4,7 @@
 
 import v8 from 'node:v8'
 import { trackRace } from '../../programs/describe/unused-timeouts.ts'
+import { excuseAlternatives } from '../checks/alternatives.ts'
 import { wrapFunctions } from '../globals/wrappers.ts'
 import type { Incarnation } from './incarnation.ts'
 import { getCurrentOwner, getOwner } from './ownership.ts'
@@ -50,5 +51,15 @@ export function wrapRaces(realm = globalThis): void {
       isInRace = false
     }
   }
-  wrapFunctions(realm.Promise, 'Promise.', { race, any: race })
+  const any = (node: Incarnation, args: unknown[], callOriginal: () => unknown) => {
+    const result = race(node, args, callOriginal)
+    isInRace = true
+    try {
+      excuseAlternatives(node, args[0])
+    } finally {
+      isInRace = false
+    }
+    return result
+  }
+  wrapFunctions(realm.Promise, 'Promise.', { race, any })
 }

@@ -67,6 +67,10 @@ export class RunState {
   readonly assertions = new Set<object>()
   /** The assertions that have failed, except those whose errors the test expects. */
   readonly failedAssertions = new Map<Error, FailedAssertion>()
+  /** The sources of the tasks of `handle.run` that have returned. */
+  readonly succeededTasks = new Set<string>()
+  /** The source of the task that threw each `TypeError` or `ReferenceError` that is not expected. */
+  readonly taskErrors = new Map<Error, string>()
   /** The files in which an `assert` is a check of the test. A conformance suite has `null`. */
   testFiles: readonly string[] | null = null
   /** The flags of the latest call of vitest's `expect`. */
@@ -127,6 +131,12 @@ export class RunState {
     )
   }
 
+  /** Notes that the test expects this error, so a `catch` does not hide it. */
+  expectError(error: unknown): void {
+    this.failedAssertions.delete(error as Error)
+    this.taskErrors.delete(error as Error)
+  }
+
   fail(error: unknown): void {
     if (!this.isAwaitingExits) this.failByExit(error)
   }
@@ -160,6 +170,10 @@ interface FailedAssertion {
   readonly eventCount: number
   /** Whether it is known not to fail the run, as after a retry. */
   isExcused: boolean
+  /** Whether another check may take its place, unlike that of `expect.fail`. */
+  isReplaceable: boolean
+  /** The source of the task of `handle.run` that has passed its error to the body. */
+  task?: string
 }
 
 /** The calls of the API that capture a stack trace, for the error with which they may fail. */

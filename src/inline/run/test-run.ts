@@ -22,6 +22,8 @@ import type {
 import type { ConditionMethod } from '../../simulator/simulation/properties/violation.ts'
 import { getNodeLocations } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { beginAttempt, noteDeliveredFailure } from '../checks/alternatives.ts'
+import { noteTaskError } from '../checks/broken-tasks.ts'
 import { failIfHidden } from '../checks/hidden-failures.ts'
 import {
   warnOfGenerator,
@@ -118,7 +120,7 @@ export class TestRun {
     takeFinishHooks()
     let lastEventOfBody = 0
     const checkHiddenFailures = () => {
-      failIfHidden(test, lastEventOfBody)
+      failIfHidden(test, lastEventOfBody, this.scenario?.diagnostics)
       return this.state.failure !== null
     }
     const end = () => {
@@ -310,6 +312,8 @@ export class TestRun {
     const caller = this.getCaller()
     const origin = this.state.isDiagnostic ? captureStack() : null
     caller.describer?.code.noteTaskRequest()
+    const source = Function.prototype.toString.call(task)
+    const excuseEarlierAttempts = beginAttempt(this.state, source)
     return new Promise((resolve, reject) => {
       let target: Incarnation | undefined
       let isSettled = false
@@ -328,6 +332,16 @@ export class TestRun {
       }
       const createCrashError = () =>
         createRejection('CrashError', `${name} crashed during run()`, origin)
+      const onResult = (result: unknown) => {
+        this.state.succeededTasks.add(source)
+        excuseEarlierAttempts()
+        resolve(result)
+      }
+      const onError = (error: unknown) => {
+        noteTaskError(this.state, source, error)
+        noteDeliveredFailure(caller, source, error)
+        reject(error)
+      }
       const startTask = (node: Incarnation) => {
         const { describer } = node
         describer?.noteTask(`${name} starts a task`, task, origin)
@@ -336,7 +350,7 @@ export class TestRun {
           describer?.addTaskResult(result)
           return result
         }
-        execute().then(settle(resolve), settle(reject))
+        execute().then(settle(onResult), settle(onError))
       }
       const check = () => {
         if (target === undefined) {

@@ -6,6 +6,7 @@ import { libraryRequire } from '../../compiler/files.ts'
 import { describeSocketTimeout } from '../../programs/describe/socket-activity.ts'
 import { findNodeByAddress, resolveHostname } from '../../programs/sockets/addresses.ts'
 import type { Endpoint } from '../../programs/sockets/endpoint.ts'
+import { noteUnknownHost } from '../../programs/sockets/host-usage.ts'
 import { sharesLocalhost } from '../../programs/sockets/port-owners.ts'
 import type { SocketAddress } from '../../programs/sockets/ports.ts'
 import {
@@ -38,6 +39,7 @@ type LookupCallback = (error: Error | null, ...results: unknown[]) => void
 function lookUp(node: Incarnation, hostname: string, options: unknown, done: LookupCallback): void {
   if (node.run.isDiscovery) return
   const address = resolveHostname(node.instance, hostname)
+  if (address === null) noteUnknownHost(node.instance, hostname)
   const found = { address, family: net.isIP(address ?? '') }
   node.scheduleWork(
     { name: 'dns.lookup', subject: String(hostname) },
@@ -114,7 +116,11 @@ const connect: VirtualFunction = (node, args: unknown[], _, socket: Socket) => {
   realClientCheck?.addDial(socket, options, isToOtherNode, sharesLocalhost(instance))
   if (run.isDiscovery) return socket
   if (options.lookup && net.isIP(hostname) === 0) options.lookup(hostname, {}, dial)
-  else dial(address ? null : createSocketError('ENOTFOUND', 'getaddrinfo', { hostname }), address)
+  else if (address !== null) dial(null, address)
+  else {
+    noteUnknownHost(instance, hostname)
+    dial(createSocketError('ENOTFOUND', 'getaddrinfo', { hostname }), null)
+  }
   return socket
 }
 

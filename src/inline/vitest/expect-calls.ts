@@ -1,16 +1,20 @@
 // Observes what becomes of the value given to each `expect`. vitest calls `withTest` on every new
 // assertion, and every matcher reads the value from chai's flags.
 
+import { fromKeys } from '../../simulator/data/collections.ts'
 import {
+  callMatcherWithChecks,
   excuseRetriedExpect,
   expectErrors,
   forgetInspectedError,
+  noteFailedComparison,
 } from '../checks/hidden-failures.ts'
 import { isMatcherWithArgument } from '../checks/matcher-arguments.ts'
 import { warnOfPromise } from '../checks/run-warnings.ts'
 import { addSpy } from '../globals/spies.ts'
 import { type VirtualFunction, wrapFunctions } from '../globals/wrappers.ts'
-import { findAssertionPrototype } from './vitest-state.ts'
+import { withDeepStacks } from '../stack-frames.ts'
+import { findAssertionPrototype, listCustomMatchers } from './vitest-state.ts'
 
 interface Flags {
   object: unknown
@@ -42,7 +46,7 @@ const withTest: VirtualFunction = (node, _, callOriginal, assertion: { __flags: 
     // `rejects` stores the error here, which the test therefore expects.
     set(outcome: Error) {
       value = outcome
-      run.failedAssertions.delete(outcome)
+      run.expectError(outcome)
     },
   })
   return new Proxy(result, {
@@ -55,8 +59,13 @@ const withTest: VirtualFunction = (node, _, callOriginal, assertion: { __flags: 
   })
 }
 
+/** The frames of the wrapper must not displace the test's own from the stack trace of a failure. */
+const customMatcher: VirtualFunction = (node, _, callOriginal) =>
+  withDeepStacks(() => callMatcherWithChecks(node, callOriginal))
+
 export function observeExpectCalls(): void {
   wrapFunctions(findAssertionPrototype() ?? {}, 'expect.', {
+    ...fromKeys(listCustomMatchers(), () => customMatcher),
     withTest,
     assert(node, args: unknown[], callOriginal, { __flags: flags }: { __flags: Flags }) {
       const { object: value, promise, negate: isNegated = false, _name: matcher } = flags
@@ -65,7 +74,12 @@ export function observeExpectCalls(): void {
       if (promise === undefined && matcher === undefined) excuseRetriedExpect(node)
       else if (promise === undefined && matcher !== undefined)
         warnOfPromise({ value, matcher, expected, isNegated })
-      return callOriginal()
+      try {
+        return callOriginal()
+      } catch (error) {
+        noteFailedComparison(node, error)
+        throw error
+      }
     },
     toThrow: expectErrors,
     toThrowError: expectErrors,

@@ -345,6 +345,12 @@ export function mayHaveEqualityTesters(): boolean {
   return registry?.customEqualityTesters?.length !== 0
 }
 
+/** Lists the names of the matchers that `expect.extend` has added. Only those are also on `expect`. */
+export function listCustomMatchers(): string[] {
+  const names = Object.keys(Reflect.get(globalThis, matchersKey)?.matchers ?? {})
+  return names.filter((name) => Object.hasOwn(getExpect() ?? {}, name))
+}
+
 export function getPollDefaults(): PollDefaults {
   return getWorker()?.config?.expect?.poll ?? {}
 }

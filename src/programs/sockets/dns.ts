@@ -5,6 +5,7 @@ import { type Callback, promisify } from '../builtins/callbacks.ts'
 import { currentProcess, unsupported } from '../emulated-process.ts'
 import { createSocketError } from '../system-error.ts'
 import { findNodeByAddress, resolveHostname } from './addresses.ts'
+import { noteUnknownHost } from './host-usage.ts'
 
 /** Virtual time per query, in µs. */
 const QUERY_LATENCY = 100
@@ -17,6 +18,7 @@ function defineQuery(
   return (hostname: string, ...rest: unknown[]): void => {
     const callback = rest.pop() as Callback
     const address = resolveHostname(currentProcess().host, hostname)
+    if (address === null) noteUnknownHost(currentProcess().host, hostname)
     const found = address === null ? null : getRecord(address, Object(rest[0]))
     const name = syscall === 'getaddrinfo' ? 'dns.lookup' : 'dns.resolve'
     currentProcess().scheduleWork({ name, subject: String(hostname) }, QUERY_LATENCY, () =>

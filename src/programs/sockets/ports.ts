@@ -11,6 +11,7 @@ import {
   resolveHostname,
 } from './addresses.ts'
 import { Endpoint, type Wire } from './endpoint.ts'
+import { noteServer, noteTraffic } from './host-usage.ts'
 import { Loopback } from './loopback.ts'
 import { fromLatin1 } from './packets.ts'
 import {
@@ -77,6 +78,7 @@ class Bindings<Incoming> {
     const { owner, bound } = this
     const { port } = socketAddress
     bound.set(port, { address, handler })
+    noteServer(owner.host)
     if (typeof port === 'number')
       this.portOwners.addBinding(port, owner.host, () => !owner.hasExited && bound.has(port))
     return socketAddress
@@ -92,6 +94,7 @@ class Bindings<Incoming> {
    */
   route(node: NodeId, { address, port }: SocketAddress, send: (recipient: NodeId) => void): void {
     const { owner, portOwners } = this
+    noteTraffic(owner.host)
     if (typeof port === 'string' || !isLocalhost(address) || this.bound.has(port)) {
       send(node)
       return
@@ -187,6 +190,7 @@ export class Ports {
       else activity.trackReceipt(packet, connection, () => endpoint?.receive(packet))
       return
     }
+    noteTraffic(this.owner.host)
     const from = {
       address:
         node === this.owner.host.id || packet.isLocalhost

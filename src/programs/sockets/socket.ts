@@ -15,6 +15,7 @@ import {
   resolveHostname,
 } from './addresses.ts'
 import { defaultKeepAlive, type Endpoint } from './endpoint.ts'
+import { noteUnknownHost } from './host-usage.ts'
 import { fromLatin1, toLatin1 } from './packets.ts'
 import type { SocketAddress } from './ports.ts'
 import { getPorts } from './process-ports.ts'
@@ -152,10 +153,12 @@ export class Socket extends withHandleRef(stream.Duplex) {
     if (options.path || isIP(hostname) !== 0) this.#dial({ address: address!, port }, options)
     else if (options.lookup) options.lookup(hostname, { all: true }, onLookup)
     else if (address !== null) jobs.ticks.push(() => onLookup(null, address), undefined)
-    else
+    else {
+      noteUnknownHost(currentProcess().host, hostname)
       currentProcess().scheduleRequest('system', CONNECT_FAILURE_LATENCY, () =>
         onLookup(createSocketError('ENOTFOUND', 'getaddrinfo', { hostname }), ''),
       )
+    }
     return this
   }
 

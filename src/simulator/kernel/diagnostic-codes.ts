@@ -261,7 +261,31 @@ export const diagnosticCases = {
     code: 'not-exercised',
     level: 'error',
     meaning:
-      'No call succeeded in the run without faults, and no service refused one, as with a status of 4xx other than 404.',
+      'No call succeeded in the run without faults, and no service refused one, as with a status of 4xx.',
+  },
+  'idle-input': {
+    code: 'not-exercised',
+    level: 'error',
+    meaning:
+      'The faults of an inline test met no call or message, or came after its end, or its `operations` were always empty.',
+  },
+  'unknown-host': {
+    code: 'not-exercised',
+    level: 'error',
+    meaning:
+      'A node of an inline test called a host name that no node has, and no run called one of its servers.',
+  },
+  'broken-task': {
+    code: 'hidden-failure',
+    level: 'error',
+    meaning:
+      "A task of `handle.run` never succeeded, and a `catch` hid a `TypeError` or `ReferenceError` of the test's own code.",
+  },
+  'caught-check': {
+    code: 'hidden-failure',
+    level: 'error',
+    meaning:
+      "A `catch` hid the failure of an inline test's own check. At this level, that fails the run.",
   },
   'failed-starts': {
     code: 'failing-program',

@@ -2,7 +2,7 @@ import assert from 'node:assert'
 import { setTimeout as delay } from 'node:timers/promises'
 import { crash, ms, percentile } from 'lightcone'
 import type { Sim } from 'lightcone/inline'
-import { assert as chaiAssert, expect, it } from 'vitest'
+import { assert as chaiAssert, expect, it, vi } from 'vitest'
 import { listWarnings, runOnce } from '../run-once.ts'
 import { retry, runJob, withdraw } from './other-code.ts'
 
@@ -22,6 +22,14 @@ function findMessage(body) {
 
 expect.extend({
   toFail: () => ({ pass: false, message: () => 'planted' }),
+  toBeOne(value) {
+    try {
+      expect(value).toBe(1)
+      return { pass: true, message: () => 'one' }
+    } catch {
+      return { pass: false, message: () => 'planted' }
+    }
+  },
   toFailLater: async () => ({ pass: false, message: () => 'planted' }),
 })
 
@@ -156,3 +164,60 @@ it('sim.until may catch the failures of a check', async () => {
   }
   expect(await findMessage(wait)).toMatch(/^The test is undecided/)
 })
+
+/** Each body passes if its value is 2, and hides a failure otherwise. */
+const alternatives: Record<string, (value: number, sim: Sim) => unknown> = {
+  'try and catch'(value) {
+    try {
+      expect(value).toBe(1)
+    } catch {
+      try {
+        expect(value, 'planted').toBe(2)
+      } catch {}
+    }
+  },
+  'a custom matcher that catches': (value) =>
+    runJob(() => expect(value === 2 ? value : 1, 'planted').not.toBeOne()),
+  'Promise.any'(value, sim) {
+    const attempts = [1, value].map((own) => sim.node(`n${own}`, () => own).run(expectTwo))
+    return Promise.any(attempts).catch(() => {})
+  },
+  'vi.waitFor over several nodes'(value, sim) {
+    const nodes = ['a', 'b'].map((name) => sim.node(name, () => [0, value]))
+    const check = (values: number[]) => expectTwo(values.shift())
+    return vi.waitFor(() => Promise.all(nodes.map((node) => node.run(check)))).catch(() => {})
+  },
+  async 'a loop around run'(value, sim) {
+    const node = sim.node('a', () => [0, value])
+    await retry(2, () => node.run((values) => assert.equal(values.shift(), 2, 'planted')))
+  },
+}
+
+const expectTwo = (value: unknown) => expect(value, 'planted').toBe(2)
+
+it.for(Object.entries(alternatives))('%s passes if an alternative does', async ([, body]) => {
+  await runOnce((sim) => body(2, sim))
+  await expect(runOnce((sim) => body(3, sim), { budget: 0 })).rejects.toThrow('planted')
+})
+
+it('a later check replaces neither expect.fail nor the check of a stub', async () => {
+  const missError = () => {
+    try {
+      expect.fail('planted')
+    } catch {
+      expect(1).toBe(1)
+    }
+  }
+  const callStub = () => {
+    try {
+      expectTwo(1)
+    } catch {}
+    expect(1).toBe(1)
+  }
+  for (const body of [missError, callStub])
+    await expect(runOnce(body, { budget: 0 })).rejects.toThrow('planted')
+})
+
+it.for(['hidden-failure', 'hidden-failure:assertion'])('the key %s accepts a caught check', (key) =>
+  runOnce(() => runJob(checks.expect), { diagnostics: { [key]: 'off' } }),
+)

@@ -18,9 +18,21 @@ const run = (body: Body, options: SimulatedOptions = {}) =>
 const get = (url: string) => fetch(url, { signal: AbortSignal.timeout(2_000) }).catch(() => null)
 const withFaults = { faults: [serviceFaults({ kinds: ['drop'] })] }
 
-const requestFrom = (status: number, port: number) => async (sim: Sim) => {
-  sim.node('api', () => createServer((_, response) => response.writeHead(status).end()).listen(80))
-  assert.notEqual((await get(`http://api:${port}/admin`))?.status, 204)
+const requestFrom =
+  (status: number, port: number, text = '') =>
+  async (sim: Sim) => {
+    sim.node('api', () =>
+      createServer((_, response) => response.writeHead(status).end(text)).listen(80),
+    )
+    assert.notEqual((await get(`http://api:${port}/admin`))?.status, 204)
+  }
+
+const withMailStub = (caller) => async (sim: Sim) => {
+  let mails = 0
+  sim.node('mail', () => createServer((_, response) => response.end(`${++mails}`)).listen(80))
+  sim.node('api', caller)
+  await sim.sleep(seconds(3))
+  assert.equal(mails, 0)
 }
 
 interface Case {
@@ -113,7 +125,46 @@ const cases: Record<string, Case> = {
     key: 'not-exercised:successful-call',
     options: withFaults,
     needsSeeds: true,
-    createBody: (isMended) => requestFrom(isMended ? 200 : 404, 80),
+    createBody: (isMended) =>
+      isMended ? requestFrom(200, 80) : requestFrom(404, 80, '<pre>Cannot GET /admin</pre>'),
+  },
+  'a program calls its stub by another name': {
+    key: 'not-exercised:host/mailer',
+    needsSeeds: true,
+    createBody(isMended) {
+      const url = isMended ? 'http://mail' : 'http://mailer'
+      return withMailStub(inlineProgram(`fetch('${url}').catch(() => {})`))
+    },
+    finding: /1 !== 0/,
+  },
+  'a node calls its stub by another name': {
+    key: 'not-exercised:host/mailer',
+    needsSeeds: true,
+    createBody: (isMended) => withMailStub(() => get(isMended ? 'http://mail' : 'http://mailer')),
+    finding: /1 !== 0/,
+  },
+  'allSettled hides a mistake in a task': {
+    key: 'hidden-failure:task',
+    needsSeeds: true,
+    createBody: (isMended) => async (sim) => {
+      const node = sim.node('a', () => ({ campaign: () => true }))
+      await node.run(() => 'connected')
+      const method = isMended ? 'campaign' : 'elect'
+      const [result] = await Promise.allSettled([node.run((elector) => elector[method]())])
+      assert.ok(!Object(result).value, 'elected')
+    },
+    finding: /elected/,
+  },
+  'the faults end before the first call': {
+    key: 'not-exercised:serviceFaults()',
+    options: withFaults,
+    needsSeeds: true,
+    createBody: (isMended) => async (sim) => {
+      sim.node('echo', (node) => node.onMessage((message) => message))
+      if (!isMended) await sim.endFaults()
+      await sim.call('echo', 1)
+    },
+    finding: /did not reply/,
   },
   'a program never starts': {
     key: 'failing-program:worker',
@@ -200,7 +251,27 @@ describe('a correct test passes', { tags: 'slow' }, () => {
       assert.match(await sim.call('bank', -1), /positive/)
     }))
 
-  it('if it tests a refusal', () => run(requestFrom(401, 80), withFaults))
+  it.for([401, 404])('if it tests a refusal with %i', (status) =>
+    run(requestFrom(status, 80), withFaults),
+  )
+
+  it('if a host is absent, but every server is used', () =>
+    run(async (sim) => {
+      sim.node('worker', () => [createServer().listen(9_090), get('http://telemetry')])
+      await requestFrom(200, 80)(sim)
+    }))
+
+  it('if a server stays idle, but every host is known', () => run(withMailStub(() => {})))
+
+  it('if it expects the TypeError of a task, or the task also succeeds', () =>
+    run(async (sim) => {
+      const node = sim.node('a', () => null as never as string)
+      await assert.rejects(node.run((text) => text.trim()))
+      await expect(node.run((text) => text.at(0))).rejects.toThrow(TypeError)
+      await node.run((text) => text.length).catch((error) => expect(error.name).toBe('TypeError'))
+      await Promise.allSettled([null, 'a'].map((text) => node.run(() => text!.length)))
+      await Promise.allSettled([node.run(() => fetch('http://absent'))])
+    }))
 
   it('if a check in a catch is not reached', () =>
     run(async (sim) => {

@@ -40,6 +40,17 @@ imported.describe.each([
         }
     }))
 
+  test('a check that another replaces passes', () =>
+    run(async (sim) => {
+      const node = sim.node('a', () => {})
+      await Promise.any([1, 2].map((value) => node.run(() => expect(value).toBe(2))))
+      try {
+        expect(2).toBe(1)
+      } catch {
+        expect(2).toBe(2)
+      }
+    }))
+
   test('an expect without a matcher leaves the test undecided', () =>
     expect(run(() => [expect(false)])).rejects.toThrow('[suspicious-code:expect/matcher]'))
 
