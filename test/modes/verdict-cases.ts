@@ -33,11 +33,13 @@ export function createCase(library, name, diagnostics?) {
   })
   const echo = defineNode('echo', {
     initial: () => ({}),
+    boot: (_state, ctx) => ctx.measure('boots', 1),
     on: { ping: (_state, _message, ctx) => ctx.reply({ type: 'pong' }) },
   })
   const member = defineNode('member', {
     initial: () => ({ peers: 0, leads: false }),
     boot(_state, ctx) {
+      ctx.measure('boots', 1)
       ctx.broadcast({ type: 'hello' })
       ctx.after(ms(150), 'elect')
     },
@@ -53,6 +55,7 @@ export function createCase(library, name, diagnostics?) {
     boot: (_state, ctx) => ctx.after(ms(1), 'set'),
     timeout: {
       set(state, ctx) {
+        ctx.measure('sets', 1)
         if (ctx.random.chance(1, 4)) state.rare = 1
         ctx.after(ms(1), 'clear')
       },
