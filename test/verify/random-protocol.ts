@@ -255,5 +255,13 @@ export function createScenario(
 ): Scenario {
   const nodes: Record<string, NodeSpec<TableState>> = {}
   for (const [index, one] of tables.entries()) nodes[`n${index + 1}`] = tableNode(one)
-  return scenario({ title: 'A table', nodes, until: seconds(1), verify, ...(overrides as object) })
+  return scenario({
+    title: 'A table',
+    nodes,
+    until: seconds(1),
+    verify,
+    // A random table may be idle or ignore a message, which the reference searches do not judge.
+    diagnostics: 'warn',
+    ...(overrides as object),
+  })
 }

@@ -298,7 +298,7 @@ describe('random protocols with choices', { tags: 'slow' }, () => {
   it('resume from a checkpoint', () => {
     fc.assert(
       fc.property(withChoices(randomProtocol), (protocol) => {
-        const model = createScenario(protocol)
+        const model = createScenario(protocol, { diagnostics: {} })
         const whole = verify(model, { bounds: { states: 500 } })
         fc.pre(whole.exhausted === null && whole.depth > 2)
         const first = new Shards(2, model, { depth: 2 }, {}, [])
