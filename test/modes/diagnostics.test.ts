@@ -1,8 +1,8 @@
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
 import * as lightcone from 'lightcone'
 import { check } from 'lightcone/fast-check'
 import { simulated } from 'lightcone/inline'
-import { readShardResults, serializeShardResult } from '../../src/runner/distributed/shard-file.ts'
+import { migrateSlice } from '../../src/runner/distributed/shard-migration.ts'
 import { listKeys } from '../simulator/kernel/emitted-diagnostics.ts'
 import 'lightcone/vitest'
 import { afterAll, describe, expect, it } from 'vitest'
@@ -214,23 +214,12 @@ describe('the command line', { tags: 'slow' }, () => {
     expect([replayed.code, listPrinted(replayed)]).toEqual([exitCode, keys.toSpliced(2, 1)])
   })
 
-  it('merge keeps the warnings that earlier releases stored as text', async () => {
-    command.write(
-      'old.js',
-      `import * as library from 'lightcone'\nexport default (${createMistaken})(library)`,
-    )
-    await command.run(['run', 'old.js', '--seeds', '1', '--shard', '1/1', '--part', 'old.jsonl'])
-    const { run, results } = await readShardResults([join(command.folder, 'old.jsonl')])
-    const [result] = results.values()
-    const seeds = { ...result.seeds, warnings: ['Warning: it assumes.'] }
-    const slice = {
-      ...JSON.parse(`${command.read('old.jsonl')}`.split('\n')[1]).data,
-      result: { ...result, seeds },
-    }
-    command.write('old.jsonl', serializeShardResult(run, 1, [slice]).join(''))
-    const { out } = await command.run(['merge', 'old.jsonl', '--json'])
-    expect(JSON.parse(out).diagnostics).toContainEqual(
-      expect.objectContaining({ code: 'checker-assumption', message: 'it assumes.' }),
-    )
+  it('a part keeps the warnings that an early release stored as text', () => {
+    const [, line] = readFileSync('test/released/4a29182/part-1.jsonl', 'utf8').split('\n')
+    const slice = JSON.parse(line).data
+    slice.harvest.seeds.warnings = ['Warning: it assumes.']
+    expect(applyLevels(migrateSlice(slice).result.seeds.batch.diagnostics, {})).toMatchObject([
+      { code: 'checker-assumption', message: 'it assumes.', level: 'warn' },
+    ])
   })
 })

@@ -116,7 +116,8 @@ const createScenario = (steps, fields) =>
 function findViolations(name, steps) {
   const subject = createScenario(steps, {
     holds: [properties[name]],
-    diagnostics: { 'not-exercised': steps.length === 0 ? 'warn' : undefined },
+    // Random steps may never add a shard.
+    diagnostics: { 'not-exercised': 'warn' },
   })
   const { verdict, violations } = verify(subject)
   expect(verdict).not.toBe('undecided')
