@@ -8,11 +8,12 @@ import { formatSite, getLayer, hasSucceeded, isFromClient } from './call-sites.t
 
 const namedCallsMax = 10
 
-/** A status of 4xx, in HTTP/1 and HTTP/2, and the codes of gRPC that stand for one. */
-const refusalPattern = /^HTTP\/1\.[01] 4|\n:status: 4|\ngrpc-status: (?:[35-9]|1[016])\s/
-
-/** The replies with which Express, Nest and Fastify say that none of the service's routes ran. */
-const missingRoutePattern = /(?:<pre>|"message":")(?:Cannot [A-Z]+ \/|Route [A-Z]+:\/\S* not found)/
+/**
+ * A status of 4xx, in HTTP/1 and HTTP/2, and the codes of gRPC that stand for one. A 404 does not
+ * count, because a wrong path gets it too.
+ */
+const refusalPattern =
+  /^HTTP\/1\.[01] 4(?!04)|\n:status: 4(?!04)|\ngrpc-status: (?:[36-9]|1[016])\s/
 
 export function describeUntestedCalls(calls: readonly string[]): Diagnostic[] {
   if (calls.length === 0) return []
@@ -55,15 +56,13 @@ export function describeFailedBaseline(calls: readonly Call[], scenario: Scenari
   if (last === undefined || decisive.some(hasSucceeded)) return []
   const caller = ofClients.length > 0 ? ` of ${last.from}` : ''
   const replies = decisive.map(({ reply }) => reply?.bytes ?? '')
-  const refusals = replies.filter((bytes) => refusalPattern.test(bytes))
-  const advice =
-    refusals.length > 0
-      ? 'Unless the test expects that reply, check the path, the method and the credentials.'
-      : 'Check that the service starts, and its address and credentials.'
+  const advice = replies.some((bytes) => bytes !== '')
+    ? 'Unless the test expects that reply, check the path, the method and the credentials.'
+    : 'Check that the service starts, and its address and credentials.'
   const message = `no call${caller} succeeded in the run without faults (${formatSite(last)} ${describeFailure(last)}), so the faults may have tested nothing. ${advice}`
   const warning: Diagnostic = { code: 'not-exercised', subject: 'successful-call', message }
   // A test of a refusal has reached its service.
-  const isRefused = refusals.some((bytes) => !missingRoutePattern.test(bytes))
+  const isRefused = replies.some((bytes) => refusalPattern.test(bytes))
   return [isRefused ? warning : { ...warning, case: 'failed-baseline' }]
 }
 

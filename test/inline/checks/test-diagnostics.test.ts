@@ -18,14 +18,10 @@ const run = (body: Body, options: SimulatedOptions = {}) =>
 const get = (url: string) => fetch(url, { signal: AbortSignal.timeout(2_000) }).catch(() => null)
 const withFaults = { faults: [serviceFaults({ kinds: ['drop'] })] }
 
-const requestFrom =
-  (status: number, port: number, text = '') =>
-  async (sim: Sim) => {
-    sim.node('api', () =>
-      createServer((_, response) => response.writeHead(status).end(text)).listen(80),
-    )
-    assert.notEqual((await get(`http://api:${port}/admin`))?.status, 204)
-  }
+const requestFrom = (status: number, port: number) => async (sim: Sim) => {
+  sim.node('api', () => createServer((_, response) => response.writeHead(status).end()).listen(80))
+  assert.notEqual((await get(`http://api:${port}/admin`))?.status, 204)
+}
 
 const withMailStub = (caller) => async (sim: Sim) => {
   let mails = 0
@@ -125,8 +121,7 @@ const cases: Record<string, Case> = {
     key: 'not-exercised:successful-call',
     options: withFaults,
     needsSeeds: true,
-    createBody: (isMended) =>
-      isMended ? requestFrom(200, 80) : requestFrom(404, 80, '<pre>Cannot GET /admin</pre>'),
+    createBody: (isMended) => requestFrom(isMended ? 200 : 404, 80),
   },
   'a program calls its stub by another name': {
     key: 'not-exercised:host/mailer',
@@ -251,7 +246,7 @@ describe('a correct test passes', { tags: 'slow' }, () => {
       assert.match(await sim.call('bank', -1), /positive/)
     }))
 
-  it.for([401, 404])('if it tests a refusal with %i', (status) =>
+  it.for([401, 409])('if it tests a refusal with %i', (status) =>
     run(requestFrom(status, 80), withFaults),
   )
 
