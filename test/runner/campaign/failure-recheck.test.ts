@@ -6,12 +6,13 @@ let command: BuiltCommand
 /**
  * A server that deduplicates requests, using either its node state or state that outlives the run.
  */
-const store = (seen: string, where: string) => `
+const store = (seen: string, where: string, boot = '') => `
 import { defineNode, defineProgram, eventually, ms, scenario, seconds } from 'lightcone'
 type Message = { type: 'put'; id: number } | { type: 'done' }
 ${seen}
 const server = defineNode<{ puts: number; had: number[] }, Message>('server', {
   initial: () => ({ puts: 0, had: [] }),
+  boot() { ${boot} },
   on: {
     put(state, { id }, ctx) {
       if (${where}.includes(id)) return
@@ -35,20 +36,30 @@ export default scenario({
 })
 `
 
+/** Hides the state from the first seed and its two repetitions, which would refuse the scenario. */
+const clearAtFirst = 'had.boots = (had.boots ?? 0) + 1; if (had.boots <= 3) had.length = 0'
+
 beforeAll(() => {
   command = new BuiltCommand()
   command.write('outlives.ts', store('const had: number[] = []', 'had'))
-  command.write('global.ts', store('const had = (globalThis.hadByStore ??= [])', 'had'))
+  command.write('variable.ts', store('const had = []', 'had', clearAtFirst))
+  command.write(
+    'global.ts',
+    store('const had = (globalThis.hadByStore ??= [])', 'had', clearAtFirst),
+  )
   for (const kind of ['ts', 'mjs']) {
     command.write(`had.${kind}`, 'export const had = []')
-    command.write(`imports-${kind}.ts`, store(`import { had } from './had.${kind}'`, 'had'))
+    command.write(
+      `imports-${kind}.ts`,
+      store(`import { had } from './had.${kind}'`, 'had', clearAtFirst),
+    )
   }
   command.write('fails.ts', store('', 'state.had'))
 })
 
 afterAll(() => command.remove())
 
-it.each(['outlives', 'global', 'imports-ts', 'imports-mjs'])(
+it.each(['variable', 'global', 'imports-ts', 'imports-mjs'])(
   'a failure caused by state left from an earlier run is reported as such: %s',
   { tags: 'slow' },
   async (name) => {
