@@ -151,7 +151,7 @@ const failures = {
   'a Raft store with a long run': {
     write: writeRaftStore,
     lanes: ['n1', 'n2', 'n3', 'test'],
-    labels: [/^partition /, /^heal/, /^✗ put .*"v3"/, /^✗ put .*"v6"/, /^✗ get .*"v3"/, /^append$/],
+    labels: [/^partition /, /^heal/, /^✗ put .*"v1"/, /^✗ delete /, /^✗ get .*"v1"/, /^append$/],
   },
 }
 
