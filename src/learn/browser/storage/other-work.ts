@@ -25,8 +25,8 @@ export function carryOver(
 ): void {
   const items = readItems()
   const works = [...formerTitles, title].map((each) => readTitle(items, each, names))
+  // A full storage may have taken the version, but not the answer.
   for (const { answers } of works)
-    // A full storage may have taken the version, but not the answer.
     for (const { name, text } of answers)
       if (store.isNew(name, text) || store.storage.get('answer', name) === undefined)
         store.importAnswer(name, text)
