@@ -51,7 +51,7 @@ it("a test's page has no credential in its fields, calls, traffic, logs, error o
   )
   const contents = html + flatten([failure, recording])
   expect(contents).toMatch(/const values = \["<secret \w+>"/)
-  expect(recording.annotations!.logs[0]!.text).toMatch(/^starts with <secret \w+>$/)
+  expect(recording.logs![0]!.text).toMatch(/^starts with <secret \w+>$/)
   expect(values.filter((value) => contents.includes(value))).toEqual([])
 })
 

@@ -2,13 +2,19 @@ import { describeHostDifferences } from '../../corpus/host.ts'
 import { assertionNote } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { listRunDiagnostics } from '../../explore/batch-diagnostics.ts'
+import { OutputTail, quote } from '../../explore/output/printed-lines.ts'
 import { parseBreakpoint } from '../../explore/replay/breakpoint.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { decideRun } from '../../explore/verdict.ts'
 import { muteBreakpoints } from '../../runner/debugger/muting.ts'
 import { formatExportMessage } from '../../runner/reports/run-export.ts'
 import { runWithFreshState } from '../../runner/threads/thread-task.ts'
-import type { NodeSnapshot, ReplayResult, ReplayTask } from '../../runner/workers/replay-worker.ts'
+import type {
+  NodeSnapshot,
+  ReplayMessage,
+  ReplayResult,
+  ReplayTask,
+} from '../../runner/workers/replay-worker.ts'
 import { escapeControlCharacters } from '../../simulator/data/format.ts'
 import { deserialize } from '../../simulator/data/serialize.ts'
 import { formatDiagnostic } from '../../simulator/kernel/diagnostics.ts'
@@ -203,21 +209,29 @@ async function expectPass(
   return verdict === 'undecided' ? exitCodes.bisectSkip : exitCodesByVerdict[verdict]
 }
 
-function executeReplay(
+async function executeReplay(
   { file, seed, failure, stall }: ReplayTarget,
   rest: Pick<ReplayTask, 'until' | 'exportTo' | 'transcript'>,
 ): Promise<ReplayResult> {
   const progressLine = new ProgressLine()
   progressLine.showIfSlow(() => `replaying a run of ${file.name}`)
-  const printLines = (lines: string) => {
+  const printed = new OutputTail()
+  const onProgress = (message: ReplayMessage) => {
+    if (typeof message !== 'string') return printed.add(message.printed)
     progressLine.clear()
-    console.log(lines)
+    console.log(message)
   }
-  return runWithFreshState<ReplayTask, string, ReplayResult>(
-    'replay-worker',
-    { file, seed, failure, ...rest },
-    { stall, onProgress: printLines },
-  ).finally(() => progressLine.clear())
+  try {
+    return await runWithFreshState<ReplayTask, ReplayMessage, ReplayResult>(
+      'replay-worker',
+      { file, seed, failure, ...rest },
+      { stall, onProgress },
+    ).finally(() => progressLine.clear())
+  } catch (error) {
+    // A run that does not end has no transcript.
+    for (const line of printed.list()) console.error(quote(line))
+    throw error
+  }
 }
 
 /**

@@ -1,5 +1,6 @@
 import { createInterface } from 'node:readline'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { setPrinter } from '../../simulator/simulation/simulated-console.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import { formatViolationEvent } from '../../simulator/trace/violation-text.ts'
 import { selectCheckedVariant } from '../../verify/requirements.ts'
@@ -13,6 +14,8 @@ const help = 'a number: take that step; b: back; s: the states of all nodes; q: 
 
 /** `lightcone verify --step`: lets the user choose each transition interactively, with undo. */
 export async function stepThrough(scenario: Scenario, seed: string): Promise<ExitCode> {
+  // No run is repeated here, so handlers print as they are called.
+  setPrinter(null)
   const stepper = new Stepper(scenario, seed)
   const input = createInterface({ input: process.stdin, terminal: false })
   console.log(`${colorize('bold', scenario.title)}\n${help}`)

@@ -1,4 +1,4 @@
-import { isPrintedLine } from '../../learn/exercises/run-output.ts'
+import { isPrintedLine } from '../../explore/output/step-output.ts'
 import type { ExerciseFolder } from '../../learn/grading/exercise-folder.ts'
 import {
   type GradedAnswer,

@@ -2,10 +2,13 @@ import * as is from '../../simulator/options/checks.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { hasOwnMessage } from '../../simulator/trace/violation-text.ts'
 import { findBase } from '../departures/base.ts'
 import { renderDiagram } from '../diagram/text.ts'
 import { describeFaultRate } from '../guided/fault-rate.ts'
+import { discardOutput } from '../output/capture.ts'
+import { assignToRows, recordOutput } from '../output/step-output.ts'
 import { computeSavedPrefixHashes } from '../replay/failure-record.ts'
 import type { Trail } from '../replay/prefix-hashes.ts'
 import { formatRunName } from '../run-name.ts'
@@ -13,7 +16,7 @@ import type { PlanSize } from '../shrink/plan-size.ts'
 import { createRunCache } from '../shrink/run-cache.ts'
 import { shrink, shrinkOptionsSchema } from '../shrink/shrink.ts'
 import type { ShrinkOptions } from '../shrink/shrink-session.ts'
-import { TrialRunner } from '../shrink/trial-runner.ts'
+import { restrictToProperty, TrialRunner } from '../shrink/trial-runner.ts'
 import { findNeededTiming } from '../steps/steering.ts'
 import { hasRealCode } from './analysis.ts'
 import { sliceObstacles } from './causal-slice.ts'
@@ -27,6 +30,7 @@ import { listScriptLines, type ScriptLine } from './script.ts'
 import { describeExpectation, describeOutcome, formatStack } from './sentences.ts'
 import { describeCause } from './states-read.ts'
 import type { SourceLocator } from './step-sources.ts'
+import type { Row } from './summary/row.ts'
 import { createSummary } from './summary/summary.ts'
 import type { FailureSummary } from './summary/summary-text.ts'
 import { type Brief, createBrief } from './timeline/brief.ts'
@@ -90,6 +94,8 @@ export interface Explanation {
   readonly diagram: readonly string[]
   /** The short timeline: the events behind the steps of `overview`, with what they read and sent. */
   readonly brief: Brief
+  /** @internal What handlers printed in steps that `overview` leaves out, under a heading. */
+  readonly otherOutput?: readonly string[]
   /** What each database ran. Absent if no node is one. */
   readonly commands?: readonly CommandList[]
 }
@@ -139,6 +145,35 @@ export function explain(
     stopSlicing: is.callback(),
     thrown: is.anything,
   })(options, 'explain()')
+  const { result, hasPrinted } = discardOutput(() =>
+    createExplanation(scenario, plan, property, options),
+  )
+  const { explanation, rows } = result
+  return hasPrinted ? addOutput(scenario, explanation, rows, options.vitals) : explanation
+}
+
+/** Adds what handlers print in the explained run to the steps of its summary. */
+function addOutput(
+  scenario: Scenario,
+  explanation: Explanation,
+  rows: readonly Row[],
+  vitals: Int32Array | undefined,
+): Explanation {
+  const { plan, violation, overview } = explanation
+  const restricted = restrictToProperty(selectVariant(scenario, plan), violation.property)
+  const shown = rows.flatMap(({ steps }) => steps)
+  const output = recordOutput(restricted, plan, shown, vitals)
+  const printed = assignToRows(output, rows)
+  const steps = overview.steps.map((step, index) => ({ ...step, printed: printed[index]! }))
+  return { ...explanation, overview: { ...overview, steps }, otherOutput: output.elsewhere }
+}
+
+function createExplanation(
+  scenario: Scenario,
+  plan: Plan,
+  property: string,
+  options: ExplainOptions,
+): { explanation: Explanation; rows: readonly Row[] } {
   const { sourceOf, readLine, stopAnalysis, stopSlicing, annotatePlan, thrown, ...shrinkOptions } =
     options
   // Progress counters shared with a watchdog thread.
@@ -183,7 +218,7 @@ export function explain(
     : []
   const scriptLines = listScriptLines(variant, shrunk.plan)
   const commands = annotated.commandLogs.map((log) => listCommands(log, selection, analysis.calls))
-  return {
+  const explanation: Explanation = {
     violation,
     overview,
     summary: [
@@ -231,6 +266,7 @@ export function explain(
     brief,
     ...(commands.length > 0 && { commands }),
   }
+  return { explanation, rows: selection.rows }
 }
 
 /**

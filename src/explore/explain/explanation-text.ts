@@ -46,7 +46,7 @@ export function listSections(explanation: Explanation, full: boolean): string[] 
   // The evidence ends with the operations in conflict, with which the account opens.
   const remaining = evidence.slice(0, evidence.length - (overview.conflict?.length ?? 0))
   const sections = [
-    formatSummary(overview).join('\n'),
+    [...formatSummary(overview), ...(explanation.otherOutput ?? []).map(indent)].join('\n'),
     formatSection(
       violation.stack === undefined ? 'In detail:' : 'Thrown:',
       full ? evidence : takeFirstLines(remaining, evidenceLinesMax),

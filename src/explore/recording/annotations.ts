@@ -4,8 +4,6 @@ import type { SummaryStep } from '../explain/summary/row.ts'
 export interface Annotations {
   /** By event: its text in a report, where that is not derived from the journal. */
   readonly texts: ReadonlyMap<number, string>
-  /** What async code printed, in order. The output of programs is in the journal. */
-  readonly logs: readonly LogLine[]
   /** The events in which nodes ran, in order. No field changes between them. */
   readonly handled: readonly number[]
   /** By event of `handled`, then by node: an index into `states`. A large run has gaps. */
@@ -14,6 +12,7 @@ export interface Annotations {
 }
 
 export interface LogLine {
+  /** −1 before the first event. */
   readonly event: number
   readonly node: string
   readonly text: string

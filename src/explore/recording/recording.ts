@@ -2,6 +2,7 @@ import type { History } from '../../simulator/checkers/history.ts'
 import type { HistoryPicture } from '../../simulator/checkers/history-diagram.ts'
 import { getOrCreate, mapToIndexes } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
+import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { prepareReport } from '../../simulator/kernel/report-runs.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { RunCharts } from '../../simulator/metrics/run-charts.ts'
@@ -14,7 +15,8 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Run, Simulation } from '../../simulator/simulation/simulation.ts'
 import type { SentMessage } from '../../simulator/simulation/transport/pinned-network.ts'
 import { eventKinds, type Journal } from '../../simulator/trace/journal.ts'
-import type { Annotations } from './annotations.ts'
+import { captureOutput, type PrintedCall } from '../output/capture.ts'
+import { type Annotations, type LogLine, omission } from './annotations.ts'
 
 /** A node's description in a recording. */
 export interface RecordedNode {
@@ -75,11 +77,15 @@ export interface Recording {
   readonly details: readonly unknown[]
   /** How many entries the journal has after the start, and after each step of the simulation. */
   readonly steps: readonly number[]
+  /** @internal What handlers and async code printed, in order. Programs print to the journal. */
+  readonly logs?: readonly LogLine[]
   /** @internal Only for the explained run of a page without code. */
   readonly annotations?: Annotations
 }
 
 const recordingFormat = 'lightcone-recording/1'
+/** A recording has the last of its run's calls of the console. */
+const logsMax = 5_000
 
 /** The entries of the journal, in order. */
 interface JournalColumns {
@@ -113,6 +119,26 @@ interface SentColumns {
  * @param buildCharts Builds the metric charts. The viewer omits it to keep its bundle small.
  */
 export function recordRun(
+  scenario: Scenario,
+  plan: Plan,
+  buildCharts?: (run: Run) => RunCharts | null,
+): Recording {
+  const logs: LogLine[] = []
+  let count = 0
+  const keep = ({ step, lines }: PrintedCall) => {
+    count++
+    logs.push({ event: step?.index ?? -1, node: step?.node ?? '', text: lines.join('\n') })
+    if (logs.length > 2 * logsMax) logs.splice(0, logsMax)
+  }
+  const recording = captureOutput(keep, () => recordEvents(scenario, plan, buildCharts))
+  if (count === 0) return recording
+  const last = logs.slice(-logsMax)
+  if (count > logsMax)
+    last.unshift({ ...last[0]!, text: `${omission} ${pluralize(count - logsMax, 'earlier line')}` })
+  return { ...recording, logs: last }
+}
+
+function recordEvents(
   scenario: Scenario,
   plan: Plan,
   buildCharts?: (run: Run) => RunCharts | null,

@@ -5,6 +5,7 @@ import { format } from 'node:util'
 import { fromKeys } from '../../simulator/data/collections.ts'
 import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { findUserFrames } from '../../simulator/kernel/stack-frames.ts'
+import { consoleMethods } from '../../simulator/simulation/simulated-console.ts'
 import type { Incarnation } from '../run/incarnation.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 
@@ -59,18 +60,6 @@ const write: VirtualFunction = (node, [chunk, ...rest]: [string | Uint8Array, ..
   if (typeof callback === 'function') process.nextTick(callback)
   return true
 }
-
-export const consoleMethods = [
-  'log',
-  'info',
-  'debug',
-  'warn',
-  'error',
-  'trace',
-  'dir',
-  'table',
-  'group',
-]
 
 export function wrapOutput(): void {
   wrapFunctions(console, 'console.', { ...fromKeys(consoleMethods, () => log), assert })

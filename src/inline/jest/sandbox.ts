@@ -4,8 +4,8 @@
 
 import { types } from 'node:util'
 import { isDeterminismGuardActive } from '../../simulator/simulation/determinism-guard.ts'
+import { consoleMethods } from '../../simulator/simulation/simulated-console.ts'
 import { refuseTemporalClock, wrapDateFormats } from '../globals/clocks.ts'
-import { consoleMethods } from '../globals/output.ts'
 import { wrapStackFormatter } from '../globals/stack-formatter.ts'
 import { type AnyFunction, wrap, wrapGetter } from '../globals/wrappers.ts'
 import { wrapRaces } from '../run/continuations.ts'

@@ -12,7 +12,6 @@ import { getOrCreate, mapValues } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { NodeDefinition, NodeSpec } from '../../simulator/node/definition.ts'
 import { functionWatcher } from '../../simulator/node/function-watcher.ts'
-import { ignore } from '../../simulator/node/ignore.ts'
 import { linkToHandler, unwrapHandler } from '../../simulator/node/parts/compose-definition.ts'
 import { callExport } from '../exercises/answer-errors.ts'
 import { answerOutput } from '../exercises/answer-output.ts'
@@ -34,7 +33,7 @@ export function isolateNodes(evaluate: (owner: Owner) => Answer, rules: Rules): 
     if (typeof value !== 'function') return value
     // What the modules print as they load has been shown once.
     const reload = (owner: Owner) =>
-      answerOutput.redirect(ignore, () => evaluate(owner))[name] as ExportedFunction
+      answerOutput.mute(() => evaluate(owner))[name] as ExportedFunction
     return isolateFunction(name, value as ExportedFunction, reload, rules)
   })
 }

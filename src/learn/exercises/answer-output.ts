@@ -1,50 +1,22 @@
 // The console of an answer. Grading takes hundreds of runs, and only the lines of one are of use to
-// the student: those of the run that is shown (see `run-output.ts`), or else those of the latest.
+// the student: those of the run that is shown (see `recordAnswerOutput`), or else those of the latest.
 
-import { escapeForTerminal, shorten } from '../../simulator/data/format.ts'
+import { formatArguments, OutputTail, splitLines } from '../../explore/output/printed-lines.ts'
+import { noOutput, type RunOutput, recordOutput } from '../../explore/output/step-output.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
-import { shortJson } from '../../simulator/trace/short-json.ts'
+import { hookConsole } from '../../simulator/simulation/determinism-guard.ts'
+import { withPrinter } from '../../simulator/simulation/simulated-console.ts'
 
-/** The most lines to show of a run, and apart from those, of the loading of an answer. */
-export const printedLinesMax = 100
-const lineLengthMax = 2_000
 /** An answer may print its state in each step of each run, so formatting stops after this much. */
 const formattedCharactersMax = 5_000_000
 /** The cost of a call, in characters. */
 const callCost = 50
 
-/** Receives the arguments of a call such as `console.log`. */
-type Printer = (values: readonly unknown[]) => void
-
-/** The last lines of some output, and the number of those before them. */
-export class OutputTail {
-  private lines: string[] = []
-  private count = 0
-
-  add(lines: readonly string[]): void {
-    this.count += lines.length
-    for (const line of lines) this.lines.push(line)
-    if (this.lines.length > 2 * printedLinesMax) this.lines = this.lines.slice(-printedLinesMax)
-  }
-
-  /** Drops the lines so far, which still count. */
-  clear(): void {
-    this.lines = []
-  }
-
-  /** Lists the last lines, after a sign if there were more. */
-  list(countMax = printedLinesMax): string[] {
-    const lines = this.lines.slice(-countMax)
-    const cut = this.count - lines.length
-    return cut === 0 ? lines : [`… ${pluralize(cut, 'earlier line')} not shown`, ...lines]
-  }
-}
-
 /** What an answer prints during one attempt. */
 class AnswerOutput {
   /** Whether it has printed anything since it was loaded. */
   hasPrinted = false
-  private printer: Printer | null = null
+  private isMuted = false
   private loadingLines: string[] = []
   private tail = new OutputTail()
   /** Whether `tail` is from a run before the latest. */
@@ -53,10 +25,7 @@ class AnswerOutput {
   private unformattedCalls = 0
 
   print(values: readonly unknown[]): void {
-    if (this.printer !== null) {
-      this.printer(values)
-      return
-    }
+    if (this.isMuted) return
     this.hasPrinted = true
     if (this.formattedCharacters > formattedCharactersMax) {
       this.unformattedCalls++
@@ -69,14 +38,14 @@ class AnswerOutput {
     this.tail.add(splitLines(text))
   }
 
-  /** Sends what is printed during `action` to `printer` instead. */
-  redirect<Result>(printer: Printer, action: () => Result): Result {
-    const previous = this.printer
-    this.printer = printer
+  /** Discards what is printed during `action`. */
+  mute<Result>(action: () => Result): Result {
+    const wasMuted = this.isMuted
+    this.isMuted = true
     try {
-      return action()
+      return withPrinter(null, action)
     } finally {
-      this.printer = previous
+      this.isMuted = wasMuted
     }
   }
 
@@ -114,28 +83,15 @@ export function resetOutput(): void {
 const print = (...values: unknown[]): void => answerOutput.print(values)
 
 /** The global `console` of a sandbox. */
-export const answerConsole = { debug: print, error: print, info: print, log: print, warn: print }
+export const answerConsole = hookConsole({
+  debug: print,
+  error: print,
+  info: print,
+  log: print,
+  warn: print,
+})
 
-/** Formats the arguments of a call such as `console.log` as lines. */
-export function formatPrinted(values: readonly unknown[]): string[] {
-  return splitLines(formatArguments(values))
-}
-
-function splitLines(text: string): string[] {
-  return escapeForTerminal(shorten(text, lineLengthMax)).split(/\r?\n/)
-}
-
-function formatArguments(values: readonly unknown[]): string {
-  return values.map(formatArgument).join(' ')
-}
-
-/** Never throws, because a grade must not depend on which lines are formatted. */
-function formatArgument(value: unknown): string {
-  try {
-    return typeof value === 'string' || value instanceof Error
-      ? String(value)
-      : shortJson(value, Infinity)
-  } catch {
-    return '(unprintable)'
-  }
+/** Runs nothing unless the answer has printed something in an earlier run. */
+export function recordAnswerOutput(...run: Parameters<typeof recordOutput>): RunOutput {
+  return answerOutput.hasPrinted ? recordOutput(...run) : noOutput
 }

@@ -5,10 +5,10 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
+import { recordAnswerOutput } from './answer-output.ts'
 import { createDemoRun } from './demo-run.ts'
 import type { Answer, Exercise } from './exercise.ts'
 import { createFailure, describeViolation, explainFailure } from './failing-run.ts'
-import { recordOutput } from './run-output.ts'
 import { formatTrace, selectEvents } from './trace-text.ts'
 
 /** A single fault. Generators are excluded because they could inject any number of faults. */
@@ -56,7 +56,7 @@ export function breakIt(options: BreakItOptions): Exercise {
       const annotated = annotateRun(checked, plan)
       const events = selectEvents(annotated.events)
       const showWhole = () => {
-        const trace = formatTrace(events, annotated, recordOutput(checked, plan, events))
+        const trace = formatTrace(events, annotated, recordAnswerOutput(checked, plan, events))
         const run = { world: 'world', plan, property, ...trace }
         return { run, reason: describeViolation(violation) }
       }

@@ -3,8 +3,8 @@ import type { AnnotatedRun, RecordedEvent } from '../../explore/explain/causal-t
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { recordAnswerOutput } from './answer-output.ts'
 import type { ShownRun } from './exercise.ts'
-import { recordOutput } from './run-output.ts'
 import {
   formatTrace,
   isFault,
@@ -27,7 +27,7 @@ export function createDemoRun(
   const annotated = annotateRun(scenario, plan)
   const all = selectEvents(annotated.events)
   const events = all.length <= maxLines ? all : selectExcerpt(all, annotated, findDecidingTimes())
-  const output = recordOutput(scenario, plan, events)
+  const output = recordAnswerOutput(scenario, plan, events)
   const run = { world: 'world', plan, property: null, ...formatTrace(events, annotated, output) }
   if (events.length === all.length) return run
   const note = `These are ${events.length} of the run's ${all.length} steps.`

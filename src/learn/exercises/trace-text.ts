@@ -11,6 +11,8 @@ import {
   joinPhrases,
   truncateLine,
 } from '../../explore/explain/event-text.ts'
+import { quote } from '../../explore/output/printed-lines.ts'
+import type { RunOutput } from '../../explore/output/step-output.ts'
 import { groupBy } from '../../simulator/data/collections.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
@@ -24,7 +26,6 @@ import { formatChange } from '../../simulator/trace/state-changes.ts'
 import type { ShownRun } from './exercise.ts'
 import type { Mistake } from './mistake.ts'
 import type { FoldedEvent } from './repeated-steps.ts'
-import { quote, type RunOutput } from './run-output.ts'
 
 /** About a screenful of steps. */
 export const maxLines = 40

@@ -196,6 +196,7 @@ export function concatFindings(scenario: Scenario, all: readonly RangeFindings[]
     discoveries: counted.flatMap(({ discoveries }) => discoveries),
     runError: all[errorIndex]?.runError ?? null,
     slowProperty: all.find(({ slowProperty }) => slowProperty)?.slowProperty,
+    printingPlan: counted.find(({ printingPlan }) => printingPlan)?.printingPlan,
     firstVisits: counted.flatMap(({ firstVisits = [] }) => firstVisits),
     clearedRuns: counted.flatMap(({ clearedRuns = [] }) => clearedRuns),
     ...(searchPosition && { searchPosition }),

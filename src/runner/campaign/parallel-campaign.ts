@@ -29,6 +29,7 @@ import { sumBy } from '../../simulator/data/collections.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { showsSharedObject } from '../../simulator/simulation/isolation/shared-objects.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
 import { runInWorker } from '../threads/thread-task.ts'
@@ -104,6 +105,8 @@ export interface ScenarioOutcome extends LoadedScenario {
   readonly runError: RunErrorReport | null
   /** A property that took most of a run's time. */
   readonly slowProperty: string | null
+  /** The first run in which the nodes printed something. */
+  readonly printingPlan?: Plan | undefined
   /** False if the campaign stopped before it ran all seeds or saturated its coverage. */
   readonly complete: boolean
   /** The number of seeds that `endsAtFailure` has left out, if any. */
@@ -152,6 +155,7 @@ export class ParallelCampaign {
   /** The hang or nondeterminism that ended the campaign, if any. */
   runError: RunError | null = null
   private slowProperty: string | null = null
+  private printingPlan: Plan | undefined
   /** Whether new coverage has become unlikely enough to stop (see `untilQuiet`). */
   private isSaturated = false
   private readonly novelty: NoveltyEstimator | null
@@ -336,6 +340,7 @@ export class ParallelCampaign {
     const { batch } = findings
     this.runError = findings.runError
     this.slowProperty ??= findings.slowProperty ?? null
+    this.printingPlan ??= findings.printingPlan
     this.seeds += batch.seeds
     // Continued systematic runs say which calls are still untested.
     if (batch.callCoverage) this.partialSums = this.partialSums.map(withoutUntestedCalls)
@@ -368,6 +373,7 @@ export class ParallelCampaign {
         diagnostics: [...batch.diagnostics!, ...this.describeOmissions(batch, requestedSeeds)],
       },
       slowProperty: this.slowProperty,
+      printingPlan: this.printingPlan,
       runError:
         this.runError === null
           ? null

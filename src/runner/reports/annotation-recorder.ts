@@ -79,12 +79,12 @@ export function annotateRecording(
   if (events.length !== kind.length) return recording
   const annotations: Annotations = {
     texts: new Map(explanation.eventTexts),
-    logs: selectLogs([...logs.values()].flat(), required),
     handled,
     stateIndexes,
     states: [...indexesByText.keys()].map((text) => deserialize(text) as RecordedState),
   }
-  return { ...recording, annotations }
+  const all = [...(recording.logs ?? []), ...selectLogs([...logs.values()].flat(), required)]
+  return { ...recording, annotations, logs: all.sort((a, b) => a.event - b.event) }
 }
 
 /** By event: the nodes that a step shows after it, or compares with. */

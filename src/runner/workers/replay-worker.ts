@@ -1,9 +1,13 @@
 import { commandFilter } from '../../credentials/credential-filter.ts'
 import { formatScript } from '../../explore/explain/script.ts'
 import { describeCause } from '../../explore/explain/states-read.ts'
+import { captureOutput, type PrintedCall } from '../../explore/output/capture.ts'
+import { quote } from '../../explore/output/printed-lines.ts'
+import { addOrigin } from '../../explore/output/step-output.ts'
 import { type Breakpoint, runTo } from '../../explore/replay/breakpoint.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { classifyReplay, extendFailure, restrictToFailure } from '../../explore/replay/replay.ts'
+import { appendTo } from '../../simulator/data/collections.ts'
 import { serialize } from '../../simulator/data/serialize.ts'
 import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -55,6 +59,9 @@ export interface NodeSnapshot {
   readonly state: string
 }
 
+/** A part of the transcript, or lines that a node has just printed, in case the run never ends. */
+export type ReplayMessage = string | { readonly printed: readonly string[] }
+
 const LINES_PER_MESSAGE = 1_000
 
 /** Runs a seed or saved failure and posts its transcript in batches of lines. */
@@ -66,24 +73,31 @@ async function replayRun(scenario: Scenario, task: ReplayTask & ThreadTask): Pro
   // The `vitals` option receives the watchdog's progress counters.
   const options = { plan, record: true, vitals }
   runForDebugger(checkedScenario, plan)
-  const simulation = until === null ? null : new Simulation(checkedScenario, options)
-  if (simulation !== null) runTo(simulation, until!)
-  // Serializing drops a state's functions, which cannot be posted to another thread.
-  const nodes =
-    simulation === null
-      ? null
-      : simulation.hosts.map(({ id, up, state }) => ({
-          id,
-          up,
-          state: serialize(state ?? null),
-        }))
-  const run = simulation?.finish() ?? runSimulation(checkedScenario, options)
+  const printed = new Map<number, string[]>()
+  const print = ({ step, lines }: PrintedCall) => {
+    for (const line of lines) appendTo(printed, step?.index ?? -1, quote(line))
+    port.postMessage({
+      printed: commandFilter.hide(addOrigin(lines, step)),
+    } satisfies ReplayMessage)
+  }
+  const { run, nodes } = captureOutput(print, () => {
+    if (until === null) return { run: runSimulation(checkedScenario, options), nodes: null }
+    const simulation = new Simulation(checkedScenario, options)
+    runTo(simulation, until)
+    // Serializing drops a state's functions, which cannot be posted to another thread.
+    const nodes = simulation.hosts.map(({ id, up, state }) => ({
+      id,
+      up,
+      state: serialize(state ?? null),
+    }))
+    return { run: simulation.finish(), nodes }
+  })
   const { violations, endedAt } = run
   if (task.transcript || violations.length > 0) commandFilter.learnFromRun(scenario, run)
   if (task.transcript) {
     const post = (batch: string[]) => port.postMessage(commandFilter.hide(batch.join('\n')))
     let lines: string[] = []
-    for (const line of formatTranscript(run.trace!.events)) {
+    for (const line of formatTranscript(run.trace!.events, printed)) {
       if (lines.push(line) < LINES_PER_MESSAGE) continue
       post(lines)
       lines = []

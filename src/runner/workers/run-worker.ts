@@ -25,6 +25,7 @@ import {
   type SimulationOptions,
 } from '../../simulator/simulation/simulation.ts'
 import type { SeedRange, SystematicWork } from '../campaign/generations.ts'
+import { runQuietly } from '../campaign/quiet-runs.ts'
 import { findSlowProperty } from '../campaign/slow-property.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { watchdogLayout } from '../threads/watchdog.ts'
@@ -71,6 +72,8 @@ export interface Findings {
   readonly runError: RunError | null
   /** A property that took most of a run's time. It is advice, and part of no verdict. */
   readonly slowProperty?: string | null | undefined
+  /** The first run in which the nodes printed something. */
+  readonly printingPlan?: Plan | undefined
   /** The runs that took a path first in their task, in order. */
   readonly firstVisits?: readonly RunPaths[] | undefined
   /** The runs that need no repetition if nodes share an object. */
@@ -139,7 +142,8 @@ const loadedPaths = new Set<string>()
 export default defineScenarioWorker<WorkItem, WorkResult>((scenario, task) => {
   const hasLoaded = !loadedPaths.has(task.file.path)
   loadedPaths.add(task.file.path)
-  return { ...runTask(scenario, task), hasLoaded }
+  const { result, printingRun } = runQuietly(() => runTask(scenario, task))
+  return { ...result, hasLoaded, ...(printingRun && { printingPlan: printingRun.plan }) }
 })
 
 /** Runs a task's range. */

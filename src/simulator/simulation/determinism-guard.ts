@@ -5,6 +5,7 @@ import { type StructuredClone, wrapStructuredClone } from '../data/structured-cl
 import { activities, runAsActivity } from '../kernel/activity.ts'
 import { UsageError } from '../kernel/errors.ts'
 import { createRuntimeError, type RuntimeVersions } from '../kernel/runtimes.ts'
+import { divertToPrinter, isPrintingMethod } from './simulated-console.ts'
 
 /** Nondeterministic globals, each with its replacement. */
 const forbiddenGlobals: readonly (readonly [path: string, instead: string])[] = [
@@ -157,7 +158,50 @@ function createTraps(): Trap[] {
   const process = globals.process as Patchable | undefined
   if (typeof process?.exit === 'function')
     created.push({ owner: process, name: 'exit', trap: throwOnExit, original: process.exit })
+  if (globals.console !== undefined) created.push(createConsoleTrap())
   return created
+}
+
+type ConsoleMethod = (...values: unknown[]) => void
+
+const hookedConsoles = new WeakSet<object>()
+
+/**
+ * Connects a console that lightcone has created to the printer for good, so that code may also keep
+ * a reference to one of its methods, or replace it.
+ */
+export function hookConsole<Console extends object>(target: Console): Console {
+  const methods = target as Record<string, ConsoleMethod>
+  for (const [name, original] of Object.entries(methods))
+    if (isPrintingMethod(name))
+      methods[name] = (...values) => {
+        if (!(isDeterminismGuardActive() && divertToPrinter(name, values))) original(...values)
+      }
+  hookedConsoles.add(target)
+  return target
+}
+
+/** Stands for any other console during a run, except for async code, which has its own wrappers. */
+function createConsoleTrap(): Trap {
+  const get = (_: object, name: PropertyKey) => {
+    const original = trap.original as Record<PropertyKey, ConsoleMethod>
+    if (!isPrintingMethod(name)) return original[name]
+    return (...values: unknown[]) => {
+      // A test runner's console reads the clock.
+      if (!divertToPrinter(name, values)) withoutDeterminismGuard(() => original[name]!(...values))
+    }
+  }
+  const replacement = new Proxy({}, { get })
+  const trap: Trap = {
+    owner: globals,
+    name: 'console',
+    original: globals.console,
+    get trap() {
+      const isLeft = selfGuardingGlobals || hookedConsoles.has(this.original as object)
+      return isLeft ? this.original : replacement
+    },
+  }
+  return trap
 }
 
 /**

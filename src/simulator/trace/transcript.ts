@@ -6,9 +6,23 @@ import { formatMessage, formatOutput } from './message-text.ts'
 import { shortJson } from './short-json.ts'
 import { formatViolationEvent } from './violation-text.ts'
 
-/** Lazily formats one line per event: `412.3 ms  n2 ← n1  appendEntries {term: 3}`. */
-export function* formatTranscript(events: Iterable<TraceEvent>): Generator<string> {
-  for (const event of events) yield `${formatTime(event.at).padStart(13)}  ${describeEvent(event)}`
+const timeWidth = 13
+
+/**
+ * Lazily formats one line per event: `412.3 ms  n2 ← n1  appendEntries {term: 3}`.
+ * @param remarks Further lines by the index of the event that they follow; −1 for the start.
+ */
+export function* formatTranscript(
+  events: Iterable<TraceEvent>,
+  remarks?: ReadonlyMap<number, readonly string[]>,
+): Generator<string> {
+  const listRemarks = (index: number) =>
+    remarks?.get(index)?.map((line) => `${' '.repeat(timeWidth + 4)}${line}`) ?? []
+  yield* listRemarks(-1)
+  for (const event of events) {
+    yield `${formatTime(event.at).padStart(timeWidth)}  ${describeEvent(event)}`
+    yield* listRemarks(event.index)
+  }
 }
 
 /** Names the node that requested a membership change, if any. */

@@ -27,6 +27,7 @@ import { announcePlan, explainFailure, type FailingPlan } from '../explained-fai
 import type { FailurePublisher } from '../failure-publisher.ts'
 import { HistorySamples } from '../history-samples.ts'
 import { plainPalette } from '../palette.ts'
+import { withOutputOfOneRun } from '../passing-output.ts'
 import {
   declaresProperty,
   describeFailedScript,
@@ -80,6 +81,11 @@ import {
  *   boolean.
  */
 export function check(scenario: Scenario, options: CheckOptions = {}): void {
+  const test = findCallerFile()
+  withOutputOfOneRun(() => checkPlans(scenario, options, test))
+}
+
+function checkPlans(scenario: Scenario, options: CheckOptions, test: string | undefined): void {
   is.satisfying('a scenario', isScenario)(scenario, 'the first argument of check()')
   const { assert, file } = checkOptions(options, 'check()')
   watchForStalls()
@@ -94,7 +100,7 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
     `check() cannot decide the distribution '${property?.name}' run by run; write expect(scenario).toUphold('${property?.name}').`,
   )
   const checked = withOnlyProperty(scenario, property)
-  const location = locateScenario(scenario, { file, test: findCallerFile() })
+  const location = locateScenario(scenario, { file, test })
   const given = options.plan ?? plans(checked)
   const varied = findVariedParameters(checked, given)
   let operations = findPlanSource(given)?.constraints.operations
@@ -143,7 +149,7 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
     ]
     if (concludeCheck(context, { results, histories, diagnostics }) === 'passed')
       noteUnusedStep(scenario.title)
-    else check(scenario, { ...options, runs: defaultRuns })
+    else checkPlans(scenario, { ...options, runs: defaultRuns }, test)
     return
   }
   printDiagnostics(scenario, context.campaign.batch.diagnostics)

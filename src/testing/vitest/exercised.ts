@@ -6,6 +6,7 @@ import {
   emptyBatch,
   mergeBatches,
 } from '../../explore/batch.ts'
+import { runQuietly } from '../../runner/campaign/quiet-runs.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { sortBy } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -39,7 +40,8 @@ export function toHaveExercised(
 ): MatcherResult {
   const subject =
     Object(target).type === 'sometimes' ? withGoal(received, target as Property) : received
-  const tally = countExercised(subject, parseOptions(options, 'toHaveExercised()').seeds)
+  const { seeds } = parseOptions(options, 'toHaveExercised()')
+  const tally = runQuietly(() => countExercised(subject, seeds)).result
   const name = typeof target === 'string' ? target : target.name
   const times = tally.get(name)
   if (times === undefined)

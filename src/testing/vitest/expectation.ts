@@ -1,4 +1,5 @@
 import { chai, type MatcherState } from 'vitest'
+import { runQuietly } from '../../runner/campaign/quiet-runs.ts'
 import type { Palette } from '../palette.ts'
 
 /** The result of a matcher's check. */
@@ -24,10 +25,11 @@ export interface MatcherResult {
 export function toMatcherResult(
   state: MatcherState,
   matcher: (...received: never[]) => MatcherResult,
-  { isMet, text }: Expectation,
+  expectation: Expectation,
 ): MatcherResult {
+  const text = () => runQuietly(expectation.text).result
   const { isNot, assertion } = state as MatcherState & { readonly assertion?: object }
-  if (isMet) return { pass: !isNot, message: () => '' }
+  if (expectation.isMet) return { pass: !isNot, message: () => '' }
   if (assertion === undefined) return { pass: isNot, message: text }
   const error = new Error('An expectation is not met.')
   // Start the stack at the user's call, and format it now. Otherwise the message would be built

@@ -2,6 +2,7 @@ import type { MatcherState } from 'vitest'
 import { parseToken } from '../../corpus/token.ts'
 import { CredentialFilter } from '../../credentials/credential-filter.ts'
 import { differenceOf } from '../../explore/diff.ts'
+import { runQuietly } from '../../runner/campaign/quiet-runs.ts'
 import { traceProperty } from '../../simulator/checkers/trace-property.ts'
 import { ValueHash } from '../../simulator/data/value-hash.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -16,7 +17,7 @@ import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { Simulation, type SimulationOptions } from '../../simulator/simulation/simulation.ts'
 import { resolveProperty, withOnlyProperty } from '../property-under-test.ts'
-import { type MatcherResult, toMatcherResult } from './expectation.ts'
+import { type Expectation, type MatcherResult, toMatcherResult } from './expectation.ts'
 import { getReplayOptions, getScenario, isRun } from './received.ts'
 
 /**
@@ -42,6 +43,11 @@ const modes: Readonly<Record<string, SimulationOptions>> = {
  * trace hash is the same in all modes.
  */
 export function toReplayIdentically(this: MatcherState, received: unknown): MatcherResult {
+  const { result } = runQuietly(() => compareModes(this, received))
+  return toMatcherResult(this, toReplayIdentically, result)
+}
+
+function compareModes({ isNot }: MatcherState, received: unknown): Expectation {
   const { scenario, options, hash, source } = getReferenceRun(received)
   const hashes = Object.entries(modes).map(
     ([mode, modeOptions]) =>
@@ -50,13 +56,13 @@ export function toReplayIdentically(this: MatcherState, received: unknown): Matc
   const mismatches = hashes.filter(([, other]) => other !== hash)
   const contentsHash = hashContents(scenario, options)
   if (mismatches.length === 0 && hashContents(scenario, options) !== contentsHash)
-    return toMatcherResult(this, toReplayIdentically, {
-      isMet: this.isNot,
+    return {
+      isMet: isNot,
       text: () =>
         'Expected the same run again, but its messages, outputs, history or final states differ. Does a variable outlive a run?',
-    })
-  return toMatcherResult(this, toReplayIdentically, {
-    isMet: this.isNot ? mismatches.length > 0 : mismatches.length === 0,
+    }
+  return {
+    isMet: isNot ? mismatches.length > 0 : mismatches.length === 0,
     text: () =>
       mismatches.length === 0
         ? `Expected a run other than the one with hash ${hash}, but it is identical in plain, immutable and recorded mode.`
@@ -67,7 +73,7 @@ export function toReplayIdentically(this: MatcherState, received: unknown): Matc
             ),
             describeDivergence(scenario, options),
           ].join('\n'),
-  })
+  }
 }
 
 /** The plain hash covers no contents, and the deep hash only messages and final states. */

@@ -5,6 +5,7 @@ import { countContestedRuns, getBudgetShares } from '../../explore/contested-run
 import { selectGaps } from '../../explore/idle-checks.ts'
 import { describeOmittedSearches, selectSearches } from '../../explore/search-selection.ts'
 import { decideCampaign } from '../../explore/verdict.ts'
+import { runQuietly } from '../../runner/campaign/quiet-runs.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { Extent } from '../../simulator/simulation/properties/idle-properties.ts'
 import { contestedParameters } from '../../simulator/simulation/scenario/contested-runs.ts'
@@ -17,6 +18,7 @@ import {
 } from '../../simulator/simulation/scenario/scenario.ts'
 import { corpusChecks, explanationChecks } from '../failure-options.ts'
 import { plainPalette } from '../palette.ts'
+import { withOutputOfOneRun } from '../passing-output.ts'
 import { reportDecision, reportDiagnostics } from '../report-diagnostics.ts'
 import { locateScenario } from '../scenario-file.ts'
 import { testScenario } from '../scenario-test.ts'
@@ -145,7 +147,7 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
     firstGuidedRun: number | null = 1,
   ): Batch {
     const { batch, text } = runCampaign(scenario, seedCount, extent, firstGuidedRun)
-    if (batch === undefined) throw new Error(text(plainPalette))
+    if (batch === undefined) throw new Error(runQuietly(() => text(plainPalette)).result)
     return batch
   }
 
@@ -156,15 +158,17 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
     firstGuidedRun: number | null,
   ) {
     const location = locateScenario(suite, { file: options.file, test: expect.getState().testPath })
-    return testScenario(
-      { scenario, location, isDeclared: true, options },
-      {
-        seeds: listSeeds(1, seedCount),
-        failuresMax: 1,
-        firstGuidedRun,
-        sharesBudget: shares !== null,
-        scope: { extent, isShipped: true },
-      },
-    )
+    const test = () =>
+      testScenario(
+        { scenario, location, isDeclared: true, options },
+        {
+          seeds: listSeeds(1, seedCount),
+          failuresMax: 1,
+          firstGuidedRun,
+          sharesBudget: shares !== null,
+          scope: { extent, isShipped: true },
+        },
+      )
+    return withOutputOfOneRun(test, ({ verdict }) => verdict === 'passed')
   }
 }

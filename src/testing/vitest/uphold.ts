@@ -17,6 +17,7 @@ import { RegressionSearch } from '../../explore/regression/regression-search.ts'
 import { isShrunkPlan } from '../../explore/replay/failure-record.ts'
 import { restrictToFailure } from '../../explore/replay/replay.ts'
 import { namesSearch } from '../../explore/run-name.ts'
+import { runQuietly } from '../../runner/campaign/quiet-runs.ts'
 import { runForDebugger, whileMuted } from '../../runner/debugger/muting.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
 import { equal } from '../../simulator/data/equal.ts'
@@ -37,6 +38,7 @@ import {
   explanationChecks,
   type ReportOptions,
 } from '../failure-options.ts'
+import { withOutputOfOneRun } from '../passing-output.ts'
 import {
   declaresProperty,
   describeFailedScript,
@@ -122,9 +124,8 @@ export function toUphold(
     'toUphold() got both a token and a file to replay. Pass only one.',
   )
   const saved = token ?? replay
-  const expectation = isRun(received)
-    ? checkRun(this, received, property && findCounterpart(scenario, property), options)
-    : saved === undefined
+  const test = () =>
+    saved === undefined
       ? checkScenario(this, scenario, property, options)
       : whileMuted(() =>
           checkSaved(
@@ -135,6 +136,12 @@ export function toUphold(
             options,
           ),
         )
+  // A run has printed its lines already.
+  const expectation = isRun(received)
+    ? runQuietly(() =>
+        checkRun(this, received, property && findCounterpart(scenario, property), options),
+      ).result
+    : withOutputOfOneRun(test, ({ isMet }) => isMet)
   if (expectation.isMet) noteUnusedStep(scenario.title)
   return toMatcherResult(this, toUphold, expectation)
 }

@@ -6,14 +6,14 @@ import { useViewer } from '../viewer-context.ts'
 /** More lines are collapsed. */
 const openLinesMax = 4
 
-/** What async code printed in the explained run, with the node and time of each line. */
+/** What the nodes printed in the explained run, with the node and time of each line. */
 export function LogLines({ lines = [] }: { lines: readonly LogLine[] | undefined }): JSX.Element {
   const { times } = useViewer().runs.explained!.timeline
   const rows = lines.map(({ event, node, text }, index) => (
     <div key={index} class="log-line">
       {`> ${text} `}
       <small>
-        {node}, {formatRoundedTime(times[event]!)}
+        {event < 0 ? 'before the start' : `${node}, ${formatRoundedTime(times[event]!)}`}
       </small>
     </div>
   ))

@@ -55,7 +55,7 @@ export class Timeline {
       if (node >= 0 && isNodeEvent(this.kind(entry))) entriesByNode[node]!.push(entry)
     }
     this.entriesByNode = entriesByNode
-    this.logsByEntry = groupBy(recording.annotations?.logs ?? [], ({ event }) => event)
+    this.logsByEntry = groupBy(recording.logs ?? [], ({ event }) => event)
   }
 
   kind(entry: number): EventKind {
@@ -81,14 +81,17 @@ export class Timeline {
     }
   }
 
-  /** An annotated run has the words of its report, and its logs; others have those of a transcript. */
+  /** An annotated run has the words of its report, and others those of a transcript. Logs follow. */
   describe(entry: number): string {
     const { annotations } = this.recording
     const event = this.event(entry)
-    if (annotations === undefined) return describeEvent(event)
     const logs = this.logsByEntry.get(entry) ?? []
-    const head = annotations.texts.get(entry) ?? formatEventSummary(event, payloadLength)
-    return [formatAllJsonAsMessages(head), ...logs.map(({ text }) => text)].join(' > ')
+    const head = annotations
+      ? formatAllJsonAsMessages(
+          annotations.texts.get(entry) ?? formatEventSummary(event, payloadLength),
+        )
+      : describeEvent(event)
+    return [head, ...logs.map(({ text }) => text)].join(' > ')
   }
 
   *events(): Generator<TraceEvent> {

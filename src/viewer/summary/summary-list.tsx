@@ -18,7 +18,7 @@ export function SummaryList({ summary }: { summary: FailureSummary }): JSX.Eleme
   const { steps, ending, remarks = [] } = summary
   const viewer = useViewer()
   const selected = viewer.selectedSummaryStep.value
-  const logs = assignLogs(steps, viewer.runs.explained!.recording.annotations?.logs ?? [])
+  const logs = assignLogs(steps, viewer.runs.explained!.recording.logs ?? [])
   const section = useRevealedSelection(selected)
   return (
     <section

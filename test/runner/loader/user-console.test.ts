@@ -13,7 +13,13 @@ it('keeps a console method that a scenario file has silenced', { tags: 'slow' },
     const noisy = defineNode('noisy', { initial: () => ({}), boot })
     export default scenario({ title: 'Quiet', nodes: { a: noisy() }, until: 1 })`,
   )
-  const { err } = await command.runInNewProcess(['run', 'quiet.mjs', '--seeds', '1', '--no-corpus'])
-  expect(err).toContain('printed')
-  expect(err).not.toContain('silenced')
+  const { out, err } = await command.runInNewProcess([
+    'run',
+    'quiet.mjs',
+    '--seeds',
+    '1',
+    '--no-corpus',
+  ])
+  expect(out).toContain('printed')
+  expect(out + err).not.toContain('silenced')
 })

@@ -46,7 +46,7 @@ it("a page has each step's private fields, variables, saved values and logs", {
     [true, { '#count': 2, last: 'two', saved: { previous: 'one' } }],
     [false, { saved: { previous: 'one' } }],
   ])
-  const logs = assignLogs(steps, annotations.logs)
+  const logs = assignLogs(steps, recording.logs!)
   expect(indexes.map((index) => logs.get(index)?.[0]?.text)).toEqual([
     'count 1',
     'count 2',
@@ -93,7 +93,7 @@ it('a large run with a large state has bounded annotations', { tags: 'slow' }, (
   )
   const annotations = recording.annotations!
   expect(serialize(annotations).length).toBeLessThan(700_000)
-  expect(annotations.logs.length).toBeLessThan(600)
+  expect(recording.logs!.length).toBeLessThan(600)
   expect(serialize(failure).length).toBeLessThan(300_000)
   expect(failure.isStoryCut).toBe(true)
   const ticks = failure.overview.steps.filter(({ node }) => node === 'a')

@@ -158,13 +158,13 @@ describe("a scenario's output", { tags: 'slow' }, () => {
     const print = "console.log('logged') ?? writeSync(process.stdout.fd, 'raw\\n') > 0"
     writeScenario("console.log('loaded')", `(${print}) && process.stdout.write('written\\n')`)
     const { out, err } = await run('replay probe.ts --seed 1')
-    expect(err).toMatch(/^loaded\n(logged\n)+$/)
-    expect(out).toMatch(/^(raw\nwritten\n)+ .*n1 +starts/)
+    expect(err).toBe('loaded\n')
+    expect(out).toMatch(/^(raw\nwritten\n)+ .*n1 +starts\n +> logged\n/)
   })
 
   test('is whole if it exceeds the pipe, and the handler never returns', async () => {
     const loop =
-      "for (let line = 1; line <= 5_000; line++) console.log(line, '.'.repeat(100)); for (;;);"
+      "for (let line = 1; line <= 5_000; line++) process.stderr.write(line + ' ' + '.'.repeat(100) + '\\n'); for (;;);"
     writeScenario(`function loop() { ${loop} }`, 'loop()')
     const { out, err } = await run('run probe.ts --seed 1 --stall 2s --no-corpus')
     expect(err.match(/^\d+ \.{100}$/gm)).toHaveLength(5_000)
@@ -188,7 +188,8 @@ describe("a scenario's output", { tags: 'slow' }, () => {
   })
 
   test('has colours in a terminal', { tags: 'posix' }, async () => {
-    writeScenario('', 'console.log({ count: 7 }) ?? process.stderr.isTTY')
+    const print = 'new console.Console(process.stderr).log({ count: 7 })'
+    writeScenario('', `${print} ?? process.stderr.isTTY`)
     const { code, screen } = await inTerminal(command, ['replay', 'probe.ts', '--seed', '1'])
     expect(screen).toContain('count: \x1b[33m7')
     expect(code).toBe(0)

@@ -15,6 +15,7 @@ import type {
   CampaignOptions,
   ScenarioOutcome,
 } from '../../../runner/campaign/parallel-campaign.ts'
+import { formatRunOutput } from '../../../runner/campaign/quiet-runs.ts'
 import {
   addStaleFailures,
   replaySavedFailures,
@@ -277,11 +278,16 @@ export class RunSession {
           ...(until !== undefined && { until }),
         }
         commandFilter.learnFromRun(scenario, runSimulation(scenario, { plan, record: true }))
-        return [describeCause(scenario, plan, failure), ...describeFaultRate(scenario, plan)].join(
-          '\n',
-        )
+        return [
+          describeCause(scenario, plan, failure),
+          ...describeFaultRate(scenario, plan),
+          ...(outcome.printingPlan ? formatRunOutput(scenario, plan) : []),
+        ].join('\n')
       }
+      const { printingPlan, batch } = outcome
+      const hasOtherOutput = canRerun && printingPlan !== undefined && batch.failures.length === 0
       return [
+        ...(hasOtherOutput ? formatRunOutput(outcome.scenario, printingPlan) : []),
         ...formatFailureReport(outcome, warning, describe),
         ...saved,
         ...formatStuckSeed(outcome),

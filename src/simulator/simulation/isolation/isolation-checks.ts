@@ -1,10 +1,12 @@
 import { getOrCreate, sortBy } from '../../data/collections.ts'
 import { equal } from '../../data/equal.ts'
 import type { UsageError } from '../../kernel/errors.ts'
+import { ignore } from '../../node/ignore.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { createState } from '../../node/step.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import { withPrinter } from '../simulated-console.ts'
 import type { SimulationOptions } from '../simulation-options.ts'
 import { AsyncWorkDetector } from './async-work.ts'
 import { MutationFilter } from './mutation-filter.ts'
@@ -161,7 +163,7 @@ function findConstants(instances: readonly NodeInstance[]): Constant[] {
   for (const [index, { id, spec, state }] of instances.entries()) {
     if (spec.definition.isReal) continue
     if (index >= searchedNodesMax && spec.kind === instances[index - 1]!.spec.kind) continue
-    const other = readGraph(createState(spec, id))
+    const other = readGraph(withPrinter(ignore, () => createState(spec, id)))
     for (const [object, { length }] of readGraph(state))
       if (other.has(object) && !constants.has(object))
         constants.set(object, { object, owner: spec, node: id, size: length + 1 })

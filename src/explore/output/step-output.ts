@@ -1,14 +1,14 @@
-// Runs the plan that is shown once more, to find the step in which the answer prints each line.
+// Runs the plan that is shown once more, to find the step in which a node prints each line.
 
-import { handlerKinds } from '../../explore/explain/causal-trace.ts'
-import type { Row } from '../../explore/explain/summary/row.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { Simulation } from '../../simulator/simulation/simulation.ts'
-import type { Journal, TraceEvent } from '../../simulator/trace/journal.ts'
-import { answerOutput, formatPrinted, OutputTail, printedLinesMax } from './answer-output.ts'
+import type { TraceEvent } from '../../simulator/trace/journal.ts'
+import type { Row } from '../explain/summary/row.ts'
+import { captureOutput, type PrintedCall } from './capture.ts'
+import { OutputTail, printedLinesMax, quote } from './printed-lines.ts'
 
 /** The console output of one run. Each list has a sign where it is cut. */
 export interface RunOutput {
@@ -25,31 +25,27 @@ const stepLinesMin = 5
 const otherLinesMax = 20
 const otherLinesHeading = 'Printed in other steps of this run:'
 
-/** Runs nothing unless the answer has printed something in an earlier run. */
+/** That of a run which prints nothing. */
+export const noOutput: RunOutput = { byStep: new Map(), elsewhere: [], lines: [] }
+
+/** @param vitals Progress counters shared with a watchdog thread. */
 export function recordOutput(
   scenario: Scenario,
   plan: Plan,
   shown: readonly { readonly event: TraceEvent }[],
+  vitals?: Int32Array,
 ): RunOutput {
   const isShown = new Set(shown.map(({ event }) => event.index))
   const steps = new Map<number, OutputTail>()
   const [others, all] = [new OutputTail(), new OutputTail()]
-  // The first states are created before there is a journal.
-  let journal: Journal | null = null
-  const print = (values: readonly unknown[]) => {
-    const lines = formatPrinted(values)
-    const step = journal && findLatestStep(journal)
+  const print = ({ step, lines }: PrintedCall) => {
     all.add(lines)
     if (step && isShown.has(step.index))
       getOrCreate(steps, step.index, () => new OutputTail()).add(lines)
     else others.add(addOrigin(lines, step))
   }
-  if (answerOutput.hasPrinted)
-    answerOutput.redirect(print, () => {
-      const simulation = new Simulation(scenario, { plan, record: true })
-      journal = simulation.journal
-      simulation.run()
-    })
+  const options = { plan, record: true, ...(vitals && { vitals }) }
+  captureOutput(print, () => new Simulation(scenario, options).run())
   const share = Math.max(stepLinesMin, Math.floor(printedLinesMax / steps.size))
   const otherLines = others.list(otherLinesMax).map(quote)
   return {
@@ -71,26 +67,13 @@ export function assignToRows({ byStep }: RunOutput, rows: readonly Row[]): strin
   )
 }
 
-/** Returns the latest event in which a node's code has run. */
-function findLatestStep(journal: Journal): TraceEvent | null {
-  for (let index = journal.length - 1; index >= 0; index--) {
-    const event = journal.at(index)!
-    if (handlerKinds.has(event.kind)) return event
-  }
-  return null
-}
-
 /** Whether a line of a story belongs to the console output. */
 export function isPrintedLine(line: string): boolean {
   return /^ *> /.test(line) || line.trim() === otherLinesHeading
 }
 
-function addOrigin(lines: readonly string[], step: TraceEvent | null): string[] {
+/** Puts the time and node of their step before some lines. */
+export function addOrigin(lines: readonly string[], step: PrintedCall['step']): string[] {
   const origin = step ? `${formatTime(step.at)}, ${step.node}` : 'before the start'
   return lines.map((line) => `${origin}: ${line}`)
-}
-
-/** Marks a line of console output in a story, as the reports on programs do. */
-export function quote(line: string): string {
-  return `> ${line}`
 }
