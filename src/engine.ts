@@ -32,6 +32,7 @@ export {
   type ReplayWindow,
 } from './problems/authenticated-messages.ts'
 export { allDecideAfterRepair, nonBlocking } from './problems/commit-progress.ts'
+export { committedState } from './problems/committed/committed-state.ts'
 export { agreement, type Decided, everyoneDecides, validity } from './problems/consensus.ts'
 // A `Cell` is a value with its version, and `neverWritten` the initial one.
 export {
@@ -98,6 +99,11 @@ export {
   type LockWorkerOptions,
   lockWorker,
 } from './problems/workloads/lock-worker.ts'
+export {
+  type LogSession,
+  type LogSessionOptions,
+  logSession,
+} from './problems/workloads/log-session.ts'
 export {
   bankWorkload,
   casWorkload,

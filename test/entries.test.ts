@@ -96,6 +96,7 @@ const leadingArguments = new Map([
   ...withArguments('pageRankJobs teraSort'),
   ...withArguments('nobodyIsGivenUp', raft),
   ...withArguments('everybodyKnowsWhoHasGone', raft, ['n1']),
+  ['logSession', [{ trackWait: () => 0 }]],
 ])
 
 /** Functions that check some required options before the others. */

@@ -2,7 +2,7 @@
 // `violates` (expected to fail) and `reaches` (coverage goals). A definition with `run` is a
 // generator node: a coroutine instead of handlers.
 
-import { isCombined } from '../simulator/checkers/parts/part-properties.ts'
+import { isCombined, listOriginals } from '../simulator/checkers/parts/part-properties.ts'
 import type { Property } from '../simulator/checkers/property.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { didYouMean } from '../simulator/kernel/nearest.ts'
@@ -137,6 +137,8 @@ function* checkRule(property: Property, title: string): Generator<string> {
   if (name === noCrash.name) return
   if (isCombined(property))
     yield `Expected the properties of '${title}' to have distinct names when it is verified, got several named '${name}'; rename them, or verify one system at a time.`
+  else if (listOriginals(property)[0]!.derivedKinds)
+    yield `Expected no property of committedState(…) where '${title}' is verified, got '${name}'; check it with run.`
   else if (readsTrace && rule === undefined)
     yield `Expected no property over messages, and no liveness property over outputs, where '${title}' is verified, got '${name}'; check it with run, or write it with onOutput, alwaysWithMemory or eventually.`
   else if (rule === undefined)

@@ -4,6 +4,7 @@
 
 import { watchClocks } from '../../simulator/checkers/guards/clock-reads.ts'
 import { overrideFields } from '../../simulator/checkers/guards/node-view-fields.ts'
+import { listOriginals } from '../../simulator/checkers/parts/part-properties.ts'
 import type { Property, WatchedNodes } from '../../simulator/checkers/property.ts'
 import { getOrCreate, groupBy, sortBy } from '../../simulator/data/collections.ts'
 import { isRecord } from '../../simulator/data/kind.ts'
@@ -34,7 +35,7 @@ export function describeCause(
   // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
   const scenario = restrictToProperty(selectVariant(declaredScenario, plan), violation.property)
   let nodes: WatchedNodes = []
-  const holds = scenario.holds.map((property) => ({
+  const holds = scenario.holds.map(unbindDerived).map((property) => ({
     ...property,
     monitor(watched: WatchedNodes) {
       nodes = watched
@@ -52,6 +53,12 @@ export function describeCause(
   return lines.length === 0
     ? getMessage(violation)
     : ['The predicate returned false for:', ...lines].join('\n')
+}
+
+/** A property of derived kinds has read their states, and not those of the nodes behind them. */
+function unbindDerived(property: Property): Property {
+  const [original, ...others] = listOriginals(property)
+  return original!.derivedKinds && others.length === 0 ? original! : property
 }
 
 /**

@@ -2,19 +2,14 @@
 
 import type { EventuallyOptions } from '../../simulator/checkers/eventually.ts'
 import type { Property } from '../../simulator/checkers/property.ts'
-import { type Micros, ms } from '../../simulator/kernel/time.ts'
-import type { NodeId, ProgramContext, Wait } from '../../simulator/node/context.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
 import { defineProgram } from '../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { LogRequest, LogResponse } from '../replicated-log.ts'
-import {
-  getGrowingTimeout,
-  pickNextServer,
-  resetRotation,
-  type ServerRotation,
-} from '../server-rotation.ts'
 import { type ClientProgress, createOperationsReturnProperty } from './client-progress.ts'
+import { LogCaller } from './log-caller.ts'
 import { keyValueWorkload } from './mixes.ts'
 import { type PaceOptions, planOperations, workloadShape } from './pace.ts'
 import type { Workload } from './workload.ts'
@@ -64,7 +59,6 @@ export interface LogClient extends ClientProgress {
 }
 
 type Message = LogRequest | LogResponse
-type Ctx = ProgramContext<Message, LogClientOptions>
 
 const defaultWorkload: Workload = keyValueWorkload()
 
@@ -86,27 +80,22 @@ const definition = defineProgram<LogClient, Message, LogClientOptions>('log-clie
     const operations = ctx.operations as readonly LogClientOperation[]
     const { workload = defaultWorkload, giveUpAfter = Infinity, reads = 'query' } = ctx.options
     state.planned = operations.length
-    // It outlives an operation that is given up, or the next one would repeat the same attempts.
-    const rotation = {}
+    const caller = new LogCaller(state, ctx, ctx.options)
     for (const { after: thinkTime, input } of operations) {
       yield* ctx.sleep(thinkTime)
-      while (state.session === null) yield* openSession(state, rotation, ctx)
+      yield* caller.ensureSession()
       // Records the invocation in the history; `complete` or `fail` records its outcome.
       const operation = ctx.invoke(input)
-      const request: LogRequest =
-        reads === 'query' && workload.isRead(input)
-          ? { type: 'query', command: input }
-          : { type: 'command', session: state.session, sequence: ++state.sequence, command: input }
       const deadline = ctx.steadyNow + giveUpAfter
-      const response = yield* callWithRetries(state, rotation, ctx, request, deadline)
+      const response = yield* reads === 'query' && workload.isRead(input)
+        ? caller.query(input, deadline)
+        : caller.command(input, deadline)
       state.over++
-      if (response?.type === 'result') {
-        if (workload.isRefused?.(input, response.output)) ctx.fail(operation, response.output)
-        else ctx.complete(operation, response.output)
-      }
-      // The session expired. An earlier attempt may have taken effect, so the operation stays
-      // indeterminate.
-      else if (response !== null) state.session = null
+      // After a timeout or an expired session, an earlier attempt may have taken effect, so the
+      // operation stays indeterminate.
+      if (response?.type !== 'result') continue
+      if (workload.isRefused?.(input, response.output)) ctx.fail(operation, response.output)
+      else ctx.complete(operation, response.output)
     }
   },
 })
@@ -136,49 +125,6 @@ export const logClient = withOptionChecks(
   },
   ['servers'],
 )
-
-function* openSession(state: LogClient, rotation: ServerRotation, ctx: Ctx): Wait<void> {
-  const response = yield* callWithRetries(state, rotation, ctx, { type: 'register' }, Infinity)
-  if (response?.type !== 'registered') return
-  state.session = response.session
-  state.sequence = 0
-}
-
-/**
- * Sends a request until a server serves it, following leader hints and otherwise trying each server
- * in turn. Returns `null` once the client's clock reaches `deadline`.
- */
-function* callWithRetries(
-  state: LogClient,
-  rotation: ServerRotation,
-  ctx: Ctx,
-  request: LogRequest,
-  deadline: Micros,
-): Wait<LogResponse | null> {
-  for (let timeouts = 0; ctx.steadyNow < deadline; ) {
-    const { servers, timeout = getGrowingTimeout(timeouts) } = ctx.options
-    const response = (yield* ctx.call(state.favourite, request, timeout)) as LogResponse | null
-    if (response === null) timeouts++
-    else if (isResponseTo(request, response)) {
-      resetRotation(rotation)
-      return response
-    }
-    const hint = response?.type === 'notLeader' ? response.leader : null
-    if (hint !== null && hint !== state.favourite) state.favourite = hint
-    else {
-      state.favourite = pickNextServer(rotation, servers, state.favourite, ctx)
-      if (response !== null) yield* ctx.sleep(ms(10))
-    }
-  }
-  return null
-}
-
-/**
- * Returns whether `response` completes the request. `registered` matches only a `register` request.
- */
-function isResponseTo({ type }: LogRequest, response: LogResponse): boolean {
-  return response.type !== 'notLeader' && (response.type === 'registered') === (type === 'register')
-}
 
 /** Once faults stop, every operation of a `logClient` returns, within `within` µs if given. */
 export function everyOperationReturns(options: EventuallyOptions = {}): Property {

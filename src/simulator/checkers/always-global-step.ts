@@ -1,5 +1,5 @@
 import { clone } from '../data/clone.ts'
-import { createEvaluator, type KindRecord, listKindNames } from './predicate.ts'
+import { createEvaluator, getKindFields, type KindRecord } from './predicate.ts'
 import {
   type CheckResult,
   type NodeView,
@@ -22,7 +22,7 @@ export function alwaysGlobalStep<View>(
   return {
     name,
     type: 'always',
-    kinds: listKindNames(kinds),
+    ...getKindFields(kinds),
     // The memory is the last view. It follows from the nodes' states, and so adds no states.
     rule: {
       type: 'memory',

@@ -48,7 +48,7 @@ export function alwaysWithMemory<Memory extends object>(
 ): Property {
   refuseExtraArgument('alwaysWithMemory', 4, arguments)
   const fields = validateProperty('alwaysWithMemory', name, kinds, { memory, observer: observe })
-  return createMemoryProperty<Memory>(name, fields.kinds, {
+  const property = createMemoryProperty<Memory>(name, fields.kinds, {
     memory: guardMemory(name, memory),
     hasUserMemory: true,
     observer(nodes) {
@@ -62,4 +62,5 @@ export function alwaysWithMemory<Memory extends object>(
       }
     },
   })
+  return { ...fields, ...property }
 }

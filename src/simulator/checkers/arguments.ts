@@ -4,7 +4,7 @@ import { isObject } from '../data/kind.ts'
 import { emitDiagnostic } from '../kernel/diagnostics.ts'
 import * as is from '../options/checks.ts'
 import { invalidValue } from '../options/messages.ts'
-import { isKind, type Kinds, listKindNames } from './predicate.ts'
+import { getKindFields, isKind, type Kinds } from './predicate.ts'
 import type { Property } from './property.ts'
 
 /**
@@ -18,7 +18,7 @@ export function validateProperty(
   name: string,
   kinds: unknown,
   callbacks: Readonly<Record<string, unknown>> = {},
-): Pick<Property, 'name' | 'kinds' | 'watchedView'> {
+): Pick<Property, 'name' | 'kinds' | 'derivedKinds' | 'watchedView'> {
   is.name()(name, `the first argument of ${constructorName}(name, …)`)
   const call = `${constructorName}('${name}', …)`
   const kindList = is.isObject(kinds) ? Object.values(kinds) : []
@@ -32,7 +32,7 @@ export function validateProperty(
     is.callback()(value, `the ${role} of ${call}`)
   return {
     name,
-    kinds: listKindNames(kinds as Kinds),
+    ...getKindFields(kinds as Kinds),
     watchedView: (callbacks.predicate as Pick<Property, 'watchedView'> | undefined)?.watchedView,
   }
 }

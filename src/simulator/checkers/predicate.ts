@@ -4,8 +4,10 @@ import { clockReads } from './guards/clock-reads.ts'
 import {
   type CheckResult,
   type ClockedNodeView,
+  type DerivedKind,
   filterByKind,
   type NodeView,
+  type Property,
   type WatchedNodes,
 } from './property.ts'
 
@@ -74,8 +76,11 @@ export interface Evaluation {
 
 export type Kinds = NodeKind<unknown> | KindRecord
 
-export function listKindNames(kinds: Kinds): string[] {
-  return isKind(kinds) ? [kinds.kind] : Object.values(kinds).map(({ kind }) => kind)
+/** Returns the fields of a property that say what it reads. */
+export function getKindFields(kinds: Kinds): Pick<Property, 'kinds' | 'derivedKinds'> {
+  const list = isKind(kinds) ? [kinds] : Object.values(kinds)
+  const derivedKinds = list.filter((kind): kind is DerivedKind => 'bindProperty' in kind)
+  return { kinds: list.map(({ kind }) => kind), ...(derivedKinds.length > 0 && { derivedKinds }) }
 }
 
 /**

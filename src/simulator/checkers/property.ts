@@ -2,6 +2,7 @@ import type { Micros } from '../kernel/time.ts'
 import type { Estimate } from '../metrics/estimate.ts'
 import type { Measures } from '../metrics/series.ts'
 import type { NodeKind } from '../node/context.ts'
+import type { NodeSpec } from '../node/definition.ts'
 import type { Output } from '../node/effects.ts'
 import type { DirtyTracker } from '../node/instance/dirty-tracker.ts'
 import { formatValue, invalid } from '../options/messages.ts'
@@ -223,6 +224,8 @@ export interface Property {
   readonly kinds: readonly string[]
   /** Set for properties that read outputs and messages instead of states. */
   readonly readsTrace?: true
+  /** @internal Those of `kinds` that no node has. Absent if there are none. */
+  readonly derivedKinds?: readonly DerivedKind[]
   /** The subset of `kinds` that a scenario may omit. */
   readonly optionalKinds?: readonly string[]
   /**
@@ -254,6 +257,15 @@ export interface Property {
   readonly depict?: (history: History) => HistoryPicture | null
   /** @internal Without `depict`: the indexes of the operations that its first violation names. */
   readonly cite?: (history: History) => readonly number[]
+}
+
+/**
+ * @internal A kind whose "nodes" are computed from a run's real ones, as `committedState` returns.
+ * It carries the code for that, so a bundle that has no such kind leaves the code out.
+ */
+export interface DerivedKind extends NodeKind<unknown> {
+  /** Returns a property that reads real nodes, and shows `property` all of its derived kinds. */
+  readonly bindProperty: (property: Property, specs: Readonly<Record<string, NodeSpec>>) => Property
 }
 
 /** Creates a safety property with a history variable. */

@@ -5,10 +5,10 @@ import { refuseExtraArgument } from '../options/extra-arguments.ts'
 import { validateProperty } from './arguments.ts'
 import {
   createEvaluator,
+  getKindFields,
   type KindRecord,
   type KindStates,
   type Kinds,
-  listKindNames,
   type NodeViewsOf,
   prepareEvaluation,
   type StatesByKind,
@@ -52,7 +52,7 @@ export function sometimes(
   return {
     name,
     type: 'sometimes',
-    kinds: kind ? listKindNames(kind) : [],
+    ...getKindFields(kind ?? {}),
     rule:
       kind && predicate
         ? { type: 'state', begin: (nodes) => createEvaluator(kind, predicate, nodes) }

@@ -108,9 +108,11 @@ export function bindProperties(
 ): Property[] {
   const byName = groupBy(new Set(properties.flatMap(listOriginals)), ({ name }) => name)
   return [...byName.values()].map((namesakes) => {
-    const lifted = isBundleWithoutParts
-      ? namesakes
-      : namesakes.map((property) => liftToParts(property, specs))
+    const lifted = namesakes.map((property): RestrictedProperty => {
+      const derived = property.derivedKinds?.[0]?.bindProperty(property, specs)
+      if (derived) return { ...derived, isLifted: true }
+      return isBundleWithoutParts ? property : liftToParts(property, specs)
+    })
     const bound = lifted.length === 1 ? lifted[0]! : createConjunction(lifted)
     if (!namesakes.includes(bound)) originals.set(bound, namesakes)
     boundSpecs.set(bound, specs)

@@ -1,7 +1,9 @@
 import { UsageError } from '../../kernel/errors.ts'
 import { findSourceLocation } from '../../kernel/stack-frames.ts'
 
-const operationNames = ['sleep', 'call', 'gather', 'receive', 'fsync', 'work'] as const
+const contextOperations = ['sleep', 'call', 'gather', 'receive', 'fsync', 'work'] as const
+/** The last two are the methods of a `logSession`. */
+const operationNames = [...contextOperations, 'command', 'query'] as const
 type BlockingOperation = (typeof operationNames)[number]
 
 /** The low bits of a wait id hold the index into {@link operationNames}. */
@@ -77,13 +79,14 @@ export class UnstartedWaits {
 
   private fail(): never {
     const [waitId] = this.unstarted
-    const operation = operationNames[waitId! & operationMask]
+    const index = waitId! & operationMask
+    const call = `${index < contextOperations.length ? 'ctx' : 'session'}.${operationNames[index]}(…)`
     // Skip the message line, `create` and two context frames to reach the user's code.
     const location = findSourceLocation(
       this.creationStacks?.get(waitId!)?.stack?.split('\n').slice(4).join('\n'),
     )
     throw new UsageError(
-      `Expected the program '${this.kind}' to wait with yield*, but a ctx.${operation}(…)${location === null ? '' : ` at ${location}`} was called without it, which does nothing; write yield* ctx.${operation}(…).`,
+      `Expected the program '${this.kind}' to wait with yield*, but a ${call}${location === null ? '' : ` at ${location}`} was called without it, which does nothing; write yield* ${call}.`,
     )
   }
 }

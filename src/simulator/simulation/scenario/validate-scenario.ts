@@ -321,8 +321,10 @@ function validateProperties(parts: Definition, ids: readonly string[]): void {
             ? `Expected reaches of the scenario '${parts.title}' to list sometimes(…), got the ${property.type} property '${property.name}'.`
             : `Expected sometimes('${property.name}') under reaches of the scenario '${parts.title}', not under ${list}.`,
         )
+      // A derived kind checks for itself that the scenario has its nodes.
+      const exempt = property.derivedKinds?.map(({ kind }) => kind) ?? property.optionalKinds
       for (const kind of property.kinds)
-        if (!kinds.has(kind) && !property.optionalKinds?.includes(kind))
+        if (!kinds.has(kind) && !exempt?.includes(kind))
           throw invalid(
             `Expected the scenario '${parts.title}' to have nodes of the kind '${kind}', which its property '${property.name}' reads; it has ${[...kinds].join(', ')}.`,
           )
