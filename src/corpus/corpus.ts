@@ -120,6 +120,8 @@ function isSameFailure(a: FailureRecord, b: FailureRecord): boolean {
   return (
     a.scenario === b.scenario &&
     equal(a.sameTitle, b.sameTitle) &&
+    agree(a.assertion, b.assertion) &&
+    (!a.assertion || !b.assertion || (a.testPath === b.testPath && a.testTitle === b.testTitle)) &&
     a.property === b.property &&
     a.hash === b.hash &&
     (a.property !== noCrash.name || agree(a.messageDigest, b.messageDigest)) &&

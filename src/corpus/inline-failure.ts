@@ -1,10 +1,12 @@
 // The saved failures of inline tests (`simulated()` calls). Only the test runner can load their code.
 
-import { resolve, sep } from 'node:path'
+import { basename, dirname, join, resolve, sep } from 'node:path'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { formatFailureName, type NamedFailure, readNamedFailure } from './named-replay.ts'
-import { packageRunner, quoteShellArgument } from './shell-command.ts'
+import { isFile, projectFolder } from './project.ts'
+import { formatWithVariables, getRunnerVariables, listTestCommand } from './test-command.ts'
+import { isToken } from './token.ts'
 
 /** Holds a token, or the path of a saved failure. The test that it belongs to runs only that failure. */
 export const replayVariable = 'LIGHTCONE_REPLAY'
@@ -27,6 +29,19 @@ export function parseTestFileName(name: string): string | null {
 export function listOwnerNames({ path, failure }: NamedFailure): string[] {
   const folder = path === undefined ? '' : resolve(path).split(sep).slice(-3, -1).join('/')
   return [folder, failure.scenario].filter((name) => parseTestFileName(name) !== null)
+}
+
+/**
+ * Returns the test file that a failure belongs to, if it is where the failure says. For a file in a
+ * default corpus, its folder decides.
+ */
+export function locateOwnerFile({ path, failure }: NamedFailure): string | undefined {
+  const fileFolder = resolve(path ?? '', '../..')
+  const isInCorpus = path !== undefined && basename(dirname(fileFolder)) === defaultCorpusName
+  return [
+    isInCorpus ? join(fileFolder, '../..', basename(fileFolder)) : undefined,
+    failure.testPath && resolve(projectFolder(), failure.testPath),
+  ].find((file) => file && isFile(file))
 }
 
 /**
@@ -57,40 +72,24 @@ export function readDebuggedFailure(): NamedFailure | null {
  */
 export function formatTestCommand(failure: FailureRecord, path: string): string | null {
   const { scenario, test, testRunner } = failure
-  const [owner] = listOwnerNames({ path, failure })
+  const named = isToken(path) ? { failure } : { path, failure }
+  const [owner] = listOwnerNames(named)
   if (owner === undefined) return null
-  const file = parseTestFileName(owner)!
+  const fileName = parseTestFileName(owner)!
+  const located = locateOwnerFile(named)
+  const file = located !== undefined && basename(located) === fileName ? located : fileName
   // A file that was moved still has the former name of its test.
   const name = typeof test === 'string' && owner === scenario ? test : undefined
-  const words = listRunnerArguments(testRunner === 'jest' ? 'jest' : 'vitest', file, name)
-  return formatWithVariables({ [replayVariable]: path }, [packageRunner, ...words])
+  const runner = testRunner === 'jest' ? 'jest' : 'vitest'
+  const variables = { [replayVariable]: path, ...getRunnerVariables(runner) }
+  return formatWithVariables(variables, listTestCommand({ runner, file, name }))
 }
 
-/** Lists a test runner, and the arguments that select a file and perhaps one of its tests. */
-export function listRunnerArguments(
-  runner: 'vitest' | 'jest',
-  file: string,
-  test: string | undefined,
-): string[] {
-  const filter = test === undefined ? [] : ['-t', test.replace(/^-|[\\^$.*+?()[\]{}|]/g, '\\$&')]
-  return [runner, ...(runner === 'vitest' ? ['run'] : []), file, ...filter]
-}
+export { formatWithVariables }
 
-/** Formats a command with environment variables that apply to it alone. */
-export function formatWithVariables(
-  variables: Readonly<Record<string, string>>,
-  words: readonly string[],
-): string {
-  const entries = Object.entries(variables)
-  const command = words.map((word) => quoteShellArgument(word)).join(' ')
-  if (process.platform !== 'win32')
-    return [
-      ...entries.map(([name, value]) => `${name}=${quoteShellArgument(value)}`),
-      command,
-    ].join(' ')
-  return [
-    ...entries.map(([name, value]) => `$env:${name}='${value}'`),
-    command,
-    ...entries.map(([name]) => `$env:${name}=''`),
-  ].join('; ')
+declare module '../explore/replay/failure-record.ts' {
+  interface FailureRecord {
+    readonly testPath?: string
+    readonly assertion?: { readonly number: number; readonly fingerprint: string }
+  }
 }

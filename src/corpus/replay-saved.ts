@@ -27,6 +27,12 @@ import { simulate } from '../simulator/simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../simulator/simulation/simulation.ts'
 import type { SavedFailure } from './corpus.ts'
 import { appendHostDifferences } from './host.ts'
+import {
+  describeRegion,
+  judgeRun,
+  type ReplayRegion,
+  replayWhereFound,
+} from './region/test-replay.ts'
 
 /** The result of replaying a saved failure against the current code. */
 export interface SavedOutcome {
@@ -61,7 +67,7 @@ export interface SavedOutcome {
 
 export const assertionNote = 'failed an assert function of check(), which only its test evaluates'
 
-export interface CheckedFailure {
+export interface CheckedFailure extends ReplayRegion {
   readonly result: Replay
   /** See `SavedOutcome`. */
   readonly note: string | null
@@ -78,8 +84,8 @@ interface CheckOptions extends SimulationOptions {
 }
 
 /**
- * Replays a saved failure and its original. If they pass in another run than the saved one, it
- * searches near them.
+ * Replays a saved failure and its original, in the region in which it was found. If they pass in
+ * another run than the saved one, it searches near them.
  * @param search `null` to replay only.
  * @throws UsageError if the failure's plan no longer fits the scenario.
  */
@@ -88,6 +94,23 @@ export function checkSavedFailure(
   failure: FailureRecord,
   search: RegressionSearch | null,
   options: CheckOptions = {},
+): CheckedFailure {
+  const checked = replayWhereFound(
+    failure,
+    () => checkInCurrentRegion(scenario, failure, search, options),
+    ({ result }) => judgeRun(failure, result.run),
+  )
+  const { result, note, stale, region } = checked
+  if (stale !== undefined) return { ...checked, stale: appendHostDifferences(stale, failure) }
+  if (region === undefined || !isStillFailing(result)) return checked
+  return { ...checked, note: [note, describeRegion(region)].filter(Boolean).join(' ') }
+}
+
+function checkInCurrentRegion(
+  scenario: Scenario,
+  failure: FailureRecord,
+  search: RegressionSearch | null,
+  options: CheckOptions,
 ): CheckedFailure {
   const withinBudgets = skipExcessOutages(scenario, failure)
   const record = withinBudgets?.failure ?? failure
@@ -163,8 +186,7 @@ function replayAndSearch(
     const failing = executeTest?.(found.run.plan) ?? found.run
     return { result: { outcome: 'drifted', run: failing, drift: null }, note: recurrenceNote }
   }
-  if (found.status === 'stale')
-    return { ...replayed, stale: appendHostDifferences(found.reason, failure) }
+  if (found.status === 'stale') return { ...replayed, stale: found.reason }
   return { ...replayed, note: found.reason ?? null }
 }
 

@@ -16,6 +16,11 @@ export function formatCommand(...words: readonly string[]): string {
   return [...launcher, ...words].map((word) => quoteShellArgument(word)).join(' ')
 }
 
+/** Keeps a path, or the name of a scenario, from being taken for an option. */
+export function toOperand(path: string): string {
+  return path.startsWith('-') ? `./${path}` : path
+}
+
 /** npx looks in the nearest package.json, in every node_modules above, and in the global prefix. */
 function isFoundByNpx(): boolean {
   const prefix = process.env.npm_config_prefix

@@ -4,6 +4,7 @@
 
 import { appendHostDifferences } from '../corpus/host.ts'
 import { describeNameAsSeed, type NamedFailure } from '../corpus/named-replay.ts'
+import { type Region, withRegion } from '../corpus/region/region.ts'
 import { CredentialFilter } from '../credentials/credential-filter.ts'
 import type { Batch } from '../explore/batch.ts'
 import { evaluateBatch } from '../explore/batch-verdict.ts'
@@ -107,6 +108,8 @@ export class InlineCampaign {
   private firstRun: Run | undefined
   private firstOutput: OutputLine[] | null = null
   private givenPlan: Plan | undefined
+  /** Set if the given plan is that of a failure from another region. */
+  private givenRegion: Region | undefined
 
   constructor(
     inline: InlineScenario,
@@ -161,13 +164,17 @@ export class InlineCampaign {
           this.execute({ plan: preflight.plan, record: true }),
           describeSeed(preflight),
         )
-      if (isSingleRun) campaign.run(this.givenPlan ?? planOf(scenario, options.seed!))
+      if (isSingleRun)
+        withRegion(this.givenRegion, () =>
+          campaign.run(this.givenPlan ?? planOf(scenario, options.seed!)),
+        )
       else yield* this.runStages(jobSettings)
     } catch (error) {
       this.failures.throwDeferred(error)
     }
     this.failures.throwDeferred()
-    if (isSingleRun) runForDebugger(scenario, this.firstRun!.plan)
+    if (isSingleRun)
+      withRegion(this.givenRegion, () => runForDebugger(scenario, this.firstRun!.plan))
     if (this.firstOutput?.length) printOutput(this.firstOutput, new CredentialFilter(scenario))
     this.diagnostics.addUnusedSelectors(campaign.batch, !isSingleRun && !this.limits.isSharded)
     this.diagnostics.report(campaign.batch, {
@@ -391,7 +398,7 @@ export class InlineCampaign {
   private *checkSavedFailures(selected: NamedFailure | null): RunSequence {
     const saved = selected ? [selected] : this.files.readSaved()
     // A token from a log becomes a file, which can be committed with the fix.
-    const isSaved = !this.files.hasTakenRequest || selected?.path !== undefined
+    const isSaved = !this.files.ownsRequest || selected?.path !== undefined
     const replays = replaySavedFailures(saved, {
       inline: this.inline,
       seedCount: this.limits.seedCount,
@@ -399,11 +406,14 @@ export class InlineCampaign {
       isNamed: selected !== null,
       executeTest: (plan, record = false) => this.execute({ plan, record }),
     })
-    for (const { run, origin, isShrunk } of replays) {
+    for (const { run, origin, isShrunk, region } of replays) {
       // A report may have advised a budget for a smaller counterexample.
       const keepsPlan = isShrunk && (selected !== null || this.options.budget === undefined)
-      this.failures.requirePass(run, origin, { isSaved, keepsPlan })
-      if (selected) this.givenPlan = run.plan
+      withRegion(region, () => this.failures.requirePass(run, origin, { isSaved, keepsPlan }))
+      if (selected) {
+        this.givenPlan = run.plan
+        this.givenRegion = region
+      }
       yield
     }
   }

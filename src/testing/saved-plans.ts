@@ -2,8 +2,10 @@
 // folder called the corpus.
 
 import { formatPath } from '../corpus/project.ts'
+import { withRegion } from '../corpus/region/region.ts'
+import { describeRegionDoubt, type ReplayRegion } from '../corpus/region/test-replay.ts'
 import { checkSavedFailure } from '../corpus/replay-saved.ts'
-import { formatCommand } from '../corpus/shell-command.ts'
+import { formatCommand, toOperand } from '../corpus/shell-command.ts'
 import { describeSkippedFault } from '../corpus/skipped-fault.ts'
 import { describeStaleFailure } from '../corpus/stale-failure.ts'
 import { allowedFaults } from '../explore/batch.ts'
@@ -26,7 +28,7 @@ import { reportDiagnostics } from './report-diagnostics.ts'
 import type { ScenarioLocation } from './scenario-file.ts'
 
 /** The result of replaying a saved failure. */
-export interface ReplayedPlan {
+export interface ReplayedPlan extends ReplayRegion {
   readonly run: Run
   /** Whether the property held in the replay. */
   readonly finding: PropertyOutcome
@@ -98,7 +100,9 @@ export function findFailingSavedFailure(
     }
     if (replayed?.stale) diagnostics.push(describeStaleFailure(path, replayed.stale))
     if (replayed?.skipped) diagnostics.push(describeSkippedFault(path, replayed.skipped))
-    if (replayed === null || replayed.finding === 'upheld' || !failsTest(replayed)) continue
+    if (replayed?.doubt) diagnostics.push(describeRegionDoubt(path, replayed.doubt))
+    if (replayed === null || replayed.finding === 'upheld') continue
+    if (!withRegion(replayed.region, () => failsTest(replayed))) continue
     if (replayed.finding === 'undecided')
       return { message: formatUndecided(`The saved failure ${path}`) }
     const caveat =
@@ -184,7 +188,9 @@ function getScenarioFileHint(
   { scenario }: FailureRecord,
   { name, paths: [path] }: ScenarioLocation,
 ) {
-  return scenario === name || path === undefined ? {} : { scenarioFile: formatPath(path) }
+  return scenario === name || path === undefined
+    ? {}
+    : { scenarioFile: toOperand(formatPath(path)) }
 }
 
 export function formatUndecided(subject: string): string {

@@ -4,6 +4,7 @@ import { saveFailure } from '../corpus/corpus.ts'
 import { createFailureSource } from '../corpus/host.ts'
 import { readRequestedFailure } from '../corpus/inline-failure.ts'
 import { defaultCorpusFolder } from '../corpus/project.ts'
+import { withRegion } from '../corpus/region/region.ts'
 import type { Batch } from '../explore/batch.ts'
 import { type CampaignPolicy, type CampaignResult, runCampaign } from '../explore/campaign.ts'
 import type { DistinctFailure } from '../explore/distinct-failures.ts'
@@ -137,7 +138,8 @@ export function testSavedFailures(
   return {
     verdict: 'violated',
     violated: run.violations.map((violation) => violation.property),
-    text: (palette) => explainFailure(plan, options).text(palette, saved),
+    text: (palette) =>
+      withRegion(failing.region, () => explainFailure(plan, options).text(palette, saved)),
   }
 }
 

@@ -1,15 +1,15 @@
 // Stops a debugger at the step that the environment names, for the report of any kind of test.
 
-import { basename } from 'node:path'
-import {
-  formatWithVariables,
-  listRunnerArguments,
-  replayVariable,
-  stepVariable,
-} from '../corpus/inline-failure.ts'
+import { replayVariable, stepVariable } from '../corpus/inline-failure.ts'
 import { formatPath, projectFolder } from '../corpus/project.ts'
 import { writeReplayFile } from '../corpus/replay-argument.ts'
-import { packageRunner } from '../corpus/shell-command.ts'
+import { toOperand } from '../corpus/shell-command.ts'
+import {
+  formatWithVariables,
+  getRunnerVariables,
+  listTestCommand,
+  type TestSelection,
+} from '../corpus/test-command.ts'
 import { encodeToken } from '../corpus/token.ts'
 import type { SummaryStep } from '../explore/explain/summary/row.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
@@ -17,16 +17,9 @@ import { isDebugging } from '../processes/debugging.ts'
 import { muteBreakpoints } from '../runner/debugger/muting.ts'
 import type { LocatedSteps } from '../runner/debugger/step-methods.ts'
 import { describeStop, parseStepNumber, suggestStep } from '../runner/debugger/step-request.ts'
-
-interface CurrentTest {
-  readonly runner: 'vitest' | 'jest'
-  readonly file: string
-  readonly name: string | undefined
-}
+import { findCurrentTest } from './current-test.ts'
 
 interface CommandOptions {
-  /** The default is vitest's current test, or else the script that is running. */
-  readonly test?: CurrentTest | undefined
   /** The shrunk failure, if the test by itself might report other steps next time. */
   readonly failure?: FailureRecord | undefined
 }
@@ -58,15 +51,20 @@ export function noteUnusedStep(title: string): void {
 
 /** Says how to request a step, or else what has become of the request. */
 export function formatStepNote(located: LocatedSteps, options: CommandOptions = {}): string {
-  const { test = findVitestTest(), failure } = options
+  const { failure } = options
+  const test = findCurrentTest()
   const requested = readRequestedStep()
   const given = process.env[replayVariable]
   if (requested === undefined && given) return formatStepHint(located.steps, 'your command')
   const number = requested ?? suggestStep(located.steps)
   const replay = given || (failure && writeShrunkFailure(failure))
-  const variables = { [stepVariable]: `${number}`, ...(replay && { [replayVariable]: replay }) }
+  const variables = {
+    [stepVariable]: `${number}`,
+    ...(replay && { [replayVariable]: replay }),
+    ...(test && getRunnerVariables(test.runner)),
+  }
   return requested === undefined
-    ? `To debug a step: ${formatWithVariables(variables, listTestCommand(test))}`
+    ? `To debug a step: ${formatWithVariables(variables, listCommand(test))}`
     : describeStop(number, located, formatWithVariables(variables, listAttachCommand(test)))
 }
 
@@ -80,21 +78,15 @@ function writeShrunkFailure(failure: FailureRecord): string {
   return writeReplayFile(encodeToken(record), projectFolder(), () => record)
 }
 
-function findVitestTest(): CurrentTest | undefined {
-  const { filepath, current } = Object(Reflect.get(globalThis, '__vitest_worker__'))
-  const name = current?.type === 'test' && !current.concurrent ? current.name : undefined
-  return filepath && { runner: 'vitest', file: filepath, name }
-}
-
-function listTestCommand(test: CurrentTest | undefined): string[] {
-  if (test)
-    return [packageRunner, ...listRunnerArguments(test.runner, basename(test.file), test.name)]
+/** Under other runners, it repeats the command of this process. */
+function listCommand(test: TestSelection | undefined): string[] {
+  if (test) return listTestCommand(test)
   const [, script, ...args] = process.argv
-  return ['node', ...process.execArgv, ...(script ? [formatPath(script)] : []), ...args]
+  return ['node', ...process.execArgv, ...(script ? [toOperand(formatPath(script))] : []), ...args]
 }
 
-function listAttachCommand(test: CurrentTest | undefined): string[] {
-  const command = listTestCommand(test)
+function listAttachCommand(test: TestSelection | undefined): string[] {
+  const command = listCommand(test)
   if (test?.runner === 'vitest') return [...command, '--inspect-brk', '--no-file-parallelism']
   const args = test
     ? ['node_modules/jest/bin/jest.js', ...command.slice(2), '--runInBand']

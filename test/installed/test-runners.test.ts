@@ -1,7 +1,16 @@
 // Runs inline tests under Jest, node:test and mocha. Needs a registry, PostgreSQL and Redis.
+
 import { spawnSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
-import { beforeAll, describe, expect, inject, it } from 'vitest'
+import { readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeAll, describe, expect, inject, it, onTestFinished } from 'vitest'
+import {
+  awkwardNames,
+  findReplayCommand,
+  formatFailingTest,
+  listPlantedErrors,
+  paste,
+} from '../corpus/pasted-commands.ts'
 import { runSlowTest, slowWork } from '../testing/slow-event.ts'
 import { Consumer } from './consumer.ts'
 
@@ -42,6 +51,34 @@ describe.each([
   it.each(['--runInBand', '--maxWorkers=2'])('runs CommonJS with %s', (workers) => {
     const output = runNode(0, jest, '--preset=lightcone', workers, 'commonjs', 'example')
     expect(output).toMatch(/Suites: .*2 passed/)
+  })
+
+  it('prints commands that repeat their own failure', { tags: 'posix' }, () => {
+    const header = "const { simulated } = require('lightcone/inline')\n"
+    const cwd = join(consumer.folder, 'names')
+    onTestFinished(() => rmSync(cwd, { recursive: true }))
+    consumer.write('names/package.json', JSON.stringify({ jest: { preset: 'lightcone' } }))
+    for (const [path, name] of awkwardNames)
+      consumer.write(`names/${path}.test.js`, header + formatFailingTest(path, name))
+    const reports = paste('npx jest', cwd).split(/^FAIL /m)
+    for (const [path] of awkwardNames) {
+      const report = reports.find((it) => it.includes(`planted in <${path}>`))!
+      expect(listPlantedErrors(paste(findReplayCommand(report), cwd))).toEqual([path])
+    }
+  })
+
+  it('replays a failure in the region in which it was found', { tags: 'posix' }, () => {
+    const cwd = join(consumer.folder, 'region')
+    onTestFinished(() => rmSync(cwd, { recursive: true }))
+    consumer.write('region/package.json', JSON.stringify({ jest: { preset: 'lightcone' } }))
+    consumer.write(
+      'region/day.test.js',
+      `const { simulated } = require('lightcone/inline')
+      test('bills', () => simulated({ seeds: 1 }, async () =>
+        expect(new Date(0).getHours() + (1.5).toLocaleString()).not.toBe('91,5')))`,
+    )
+    paste('npx jest', cwd, { TZ: 'Asia/Tokyo', LC_ALL: 'de_DE.UTF-8' })
+    expect(paste('npx jest', cwd, { TZ: 'UTC', LC_ALL: 'en_US.UTF-8' })).toContain('still fails')
   })
 
   it('lets the event loop turn, without causing a timeout', () => {

@@ -5,6 +5,7 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { formatTime, parseTime } from '../../simulator/kernel/time.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
+import { inRegionOfFailure } from '../options/failure-region.ts'
 import { parseSavedFailure, recordGuidedRun } from '../options/run-selection.ts'
 import { console } from '../output/console.ts'
 import { formatDivergence } from '../output/divergence-text.ts'
@@ -39,9 +40,9 @@ export async function diffCommand(
     context: parseContextLines(options.context),
     needsJson: options.json ?? false,
   }
-  const result = await runWithFreshState<DiffTask, never, DiffResult>('diff-worker', task, {
-    stall,
-  })
+  const result = await inRegionOfFailure([a, b], () =>
+    runWithFreshState<DiffTask, never, DiffResult>('diff-worker', task, { stall }),
+  )
   console.log(result.json ?? formatDiff(a, b, result))
   if (!options.json)
     for (const run of [task.a, task.b])

@@ -1,6 +1,7 @@
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { parseStrategy } from '../../explore/guided/strategy-names.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
+import { formatScenarioArgument } from '../../runner/loader/scenario-files.ts'
 import { resolveMutationTarget } from '../../runner/mutation/experiment.ts'
 import { MutationCampaign } from '../../runner/mutation/mutation-campaign.ts'
 import { findNodeMutants } from '../../runner/mutation/node-mutants.ts'
@@ -98,10 +99,10 @@ function describeBaselineFailure(
   { scenario, type, number, reason }: FailedTrial,
   scenarios: readonly ScenarioFile[],
 ): string {
-  const { name } = scenarios[scenario]!
+  const file = scenarios[scenario]!
   return [
-    `${name} fails without mutations, in ${type} ${number} (${reason}): mutants would prove nothing. Fix this failure first:`,
-    `  ${formatCommand('run', name)}`,
+    `${file.name} fails without mutations, in ${type} ${number} (${reason}): mutants would prove nothing. Fix this failure first:`,
+    `  ${formatCommand('run', formatScenarioArgument(file))}`,
   ].join('\n')
 }
 

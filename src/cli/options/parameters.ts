@@ -1,5 +1,5 @@
 import { formatSeedArgument } from '../../explore/run-name.ts'
-import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
+import { formatScenarioArgument, type ScenarioFile } from '../../runner/loader/scenario-files.ts'
 import type { LoadedScenario } from '../../runner/loader/scenario-loader.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import {
@@ -55,10 +55,10 @@ function parseValue(text: string, defaultValue: unknown): Parameters[string] {
 }
 
 /** Returns the arguments with which `replay` and `explain` select a seed of this scenario. */
-export function getSeedArgs({ name, parameters = {} }: ScenarioFile, seed: string): string[] {
-  const params = Object.entries(parameters).flatMap(([key, value]) => [
+export function getSeedArgs(file: ScenarioFile, seed: string): string[] {
+  const params = Object.entries(file.parameters ?? {}).flatMap(([key, value]) => [
     '--param',
     `${key}=${value}`,
   ])
-  return [name, '--seed', formatSeedArgument(seed), ...params]
+  return [formatScenarioArgument(file), '--seed', formatSeedArgument(seed), ...params]
 }

@@ -2,7 +2,7 @@
 // here is one invocation of that command, and a "situation" is an abstract state, the unit of
 // coverage.
 
-import { formatCommand } from '../../corpus/shell-command.ts'
+import { formatCommand, toOperand } from '../../corpus/shell-command.ts'
 import { formatRunName, formatSeedArgument } from '../../explore/run-name.ts'
 import { countSeeds, mergeRanges } from '../../runner/campaign/generations.ts'
 import { CoverageSketch } from '../../runner/campaign-log/coverage-sketch.ts'
@@ -180,6 +180,6 @@ function formatLoggedFailure(
     return [`  ${scenario}: '${property}' does not hold of all seeds together`]
   return [
     `  ${scenario}: '${property}' does not hold in ${count === 1 ? '' : `${formatCount(count)} runs, such as `}${formatRunName(seed)}${origin === undefined ? '' : ` (${origin})`}`,
-    `    ${formatCommand('replay', scenario, '--seed', formatSeedArgument(seed))}`,
+    `    ${formatCommand('replay', toOperand(scenario), '--seed', formatSeedArgument(seed))}`,
   ]
 }

@@ -12,6 +12,7 @@ import { wrapNet } from '../sockets/net.ts'
 import { observeExpectCalls } from '../vitest/expect-calls.ts'
 import { wrapPolling } from '../vitest/polling.ts'
 import { refuseSnapshotFiles } from '../vitest/snapshots.ts'
+import { wrapTestContexts } from '../vitest/test-context.ts'
 import { findVitestExports } from '../vitest/vitest-state.ts'
 import { wrapAssertions } from './assertions.ts'
 import { refuseBrowserApis } from './browser-apis.ts'
@@ -67,6 +68,7 @@ export function installGlobals(): void {
   wrapPolling()
   observeExpectCalls()
   refuseSnapshotFiles()
+  wrapTestContexts()
   const vi = findVitestExports()?.vi
   if (vi !== undefined) trackSpies(vi)
   observeAssertionErrors()

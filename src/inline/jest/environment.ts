@@ -6,7 +6,9 @@ import { basename, dirname } from 'node:path'
 import timerPromises from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { libraryRequire } from '../../compiler/files.ts'
+import { realms } from '../../corpus/region/region.ts'
 import { hitBridgeName } from '../../runner/debugger/method-finder.ts'
+import { type CurrentTest, setTestFinder } from '../../testing/current-test.ts'
 import {
   closeFileScope,
   type FileScope,
@@ -139,6 +141,7 @@ export default class LightconeEnvironment extends BaseEnvironment {
       Object.defineProperty(sandbox, name, {
         value: (key: unknown) => Reflect.get(globalThis, name)(key),
       })
+    realms.add(sandbox)
     shareBuiltInTypes(sandbox)
     wrapSandbox(sandbox)
     trackSpies(this.moduleMocker)
@@ -157,6 +160,7 @@ export default class LightconeEnvironment extends BaseEnvironment {
       wrapGlobals: () => wrapSandbox(sandbox),
     })
     watchTestFile(jestFile!)
+    setTestFinder(() => this.#describeCurrentTest())
   }
 
   override exportConditions(): string[] {
@@ -195,6 +199,7 @@ export default class LightconeEnvironment extends BaseEnvironment {
     await waitForImmediate()
     closeFileScope()
     setJestFile(undefined)
+    realms.delete(this.global)
     return super.teardown()
   }
 
@@ -213,6 +218,18 @@ export default class LightconeEnvironment extends BaseEnvironment {
       title: getTitle(test),
       hasPassed: test.status === 'done' && test.errors?.length === 0 && !test.failing,
       hasCalled: test.concurrent === true || this.#callers.has(test),
+    }
+  }
+
+  #describeCurrentTest(): CurrentTest {
+    const test = this.#test?.concurrent ? undefined : this.#test
+    return {
+      runner: 'jest',
+      file: this.#file,
+      name: test?.name,
+      title: test && getTitle(test),
+      titles: this.#tests.map(getTitle),
+      fileRun: this,
     }
   }
 

@@ -1,3 +1,4 @@
+import { getActiveRegion, withRegion } from '../../corpus/region/region.ts'
 import { passesToEndOfPlan } from '../../corpus/replay-saved.ts'
 import { formatRunName } from '../../explore/run-name.ts'
 import { runForDebugger } from '../../runner/debugger/muting.ts'
@@ -136,8 +137,9 @@ export class FailureHandler {
       outerProperty,
       failingTrials: options.keepGoing ? this.deferred.getFailingTrials(run) : undefined,
     })
+    const region = getActiveRegion()
     // Not enumerable, because test runners print the fields of an error.
-    return () =>
-      Object.defineProperty(createError(), 'plan', { value: run.plan, configurable: true })
+    const plan = { value: run.plan, configurable: true }
+    return () => Object.defineProperty(withRegion(region, createError), 'plan', plan)
   }
 }

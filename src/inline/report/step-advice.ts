@@ -6,7 +6,6 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { formatStepHint, formatStepNote, readRequestedStep } from '../../testing/step-debugging.ts'
 import type { InlineScenario } from '../inline-scenario.ts'
 import { enableDebugger, isCoverageOn } from '../inspector.ts'
-import { jestFile } from '../jest/jest-state.ts'
 import type { FailureFiles } from '../saved/failure-files.ts'
 import { findClassScripts } from './class-scripts.ts'
 
@@ -45,7 +44,6 @@ export function formatStepAdvice(located: LocatedSteps, context: StepAdviceConte
   if (followsCommand && readRequestedStep() === undefined)
     return formatStepHint(located.steps, 'that command')
   return formatStepNote(located, {
-    ...(jestFile && { test: { runner: 'jest', file: files.testFile, name: files.testName } }),
     ...(!isRepeatable &&
       files.hasTitle && { failure: createRecordFromExplanation(explanation, files.source) }),
   })

@@ -23,6 +23,7 @@ import type { ErrorListeners } from './error-listeners.ts'
 import { LateWakeUp, type TimerTimes } from './late-wake-up.ts'
 import { getActiveOwner, getCurrentOwner, type Owner, runWithOwner } from './ownership.ts'
 import type { RunState } from './run-state.ts'
+import { isSkipSignal } from './skip-signal.ts'
 
 const pollingIterationsMin = 100
 
@@ -280,7 +281,9 @@ export class Incarnation implements Owner {
     // Code that goes on after `process.exit` would not have run.
     if (this.hasExited) return
     const swallowed = this.errorListeners?.latest
-    if (swallowed && swallowed.error === error && mayExit(this.instance)) run.failByExit(error)
+    // Like a usage error, it ends the test, and is no failure to shrink and save.
+    if (isSkipSignal(error)) run.refuse(error as UsageError)
+    else if (swallowed && swallowed.error === error && mayExit(this.instance)) run.failByExit(error)
     else run.fail(error)
   }
 

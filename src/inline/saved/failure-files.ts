@@ -12,7 +12,7 @@ import {
   readRequestedFailure,
 } from '../../corpus/inline-failure.ts'
 import { type NamedFailure, readNamedFailure } from '../../corpus/named-replay.ts'
-import { formatPath } from '../../corpus/project.ts'
+import { formatPath, projectFolder } from '../../corpus/project.ts'
 import { expandToken } from '../../corpus/token-original.ts'
 import type { FailureSource } from '../../explore/replay/create-failure-record.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
@@ -20,6 +20,7 @@ import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type CallName, jestFile } from '../jest/jest-state.ts'
+import { classifyOwner } from './request-owner.ts'
 
 const slugLengthMax = 60
 
@@ -47,6 +48,9 @@ export class FailureFiles {
   readonly workingDirectory: string = process.cwd()
   /** Whether the test has taken the failure that the environment names. */
   hasTakenRequest = false
+  /** Whether no other test can own that failure, so that a token may become a file of this one. */
+  ownsRequest = false
+  private readonly testPath: string
   private readonly testTitle: string | undefined
   private readonly sameTitle: FailureRecord['sameTitle']
   private token: FailureRecord | undefined
@@ -59,6 +63,7 @@ export class FailureFiles {
   ) {
     const title = options.title ?? call?.title
     this.testFile = testFile ?? 'test'
+    this.testPath = formatPath(this.testFile, projectFolder())
     this.testName = call?.name
     this.title = title ?? 'An inline test'
     this.hasTitle = title !== undefined && testFile !== undefined
@@ -94,8 +99,10 @@ export class FailureFiles {
     const selected =
       named.path === undefined ? this.resolveToken(expandToken(scenario, named.failure)) : named
     if (replay === undefined) {
-      this.hasTakenRequest =
-        listOwnerNames(selected).includes(this.name) && this.mayOwn(selected.failure)
+      const hasName = listOwnerNames(selected).includes(this.name) && this.mayOwn(selected.failure)
+      const owner = hasName ? classifyOwner(named, this.testFile) : 'other'
+      this.hasTakenRequest = owner !== 'other'
+      this.ownsRequest = owner === 'own'
       if (!this.hasTakenRequest) return null
     }
     if (selected.path === undefined) this.token = selected.failure
@@ -131,11 +138,19 @@ export class FailureFiles {
   get source(): FailureSource &
     Pick<
       FailureRecord,
-      'test' | 'testTitle' | 'sameTitle' | 'testRunner' | 'fromToken' | 'original' | 'isShrunk'
+      | 'test'
+      | 'testPath'
+      | 'testTitle'
+      | 'sameTitle'
+      | 'testRunner'
+      | 'fromToken'
+      | 'original'
+      | 'isShrunk'
     > {
     return {
       ...createFailureSource(this.name),
       ...(this.testName !== undefined && { test: this.testName }),
+      testPath: this.testPath,
       ...(this.testTitle !== undefined && { testTitle: this.testTitle }),
       ...(this.token?.fromToken && { fromToken: this.token.fromToken }),
       ...(this.token?.original && { original: this.token.original }),

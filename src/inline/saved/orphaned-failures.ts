@@ -9,7 +9,7 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { readCorpus, type SavedFailure } from '../../corpus/corpus.ts'
 import { defaultCorpusName, parseTestFileName } from '../../corpus/inline-failure.ts'
 import { formatPath, getNameWithin, projectFolder } from '../../corpus/project.ts'
-import { quoteShellArgument } from '../../corpus/shell-command.ts'
+import { quoteShellArgument, toOperand } from '../../corpus/shell-command.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { editDistance } from '../../simulator/kernel/nearest.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
@@ -171,8 +171,8 @@ function listSimilarTests(
 
 /** The command overwrites no file. */
 function formatMove(paths: readonly string[], folder: string): string {
-  const sources = paths.map((path) => quoteShellArgument(path))
-  const target = quoteShellArgument(folder)
+  const sources = paths.map((path) => quoteShellArgument(toOperand(path)))
+  const target = quoteShellArgument(toOperand(folder))
   return process.platform === 'win32'
     ? `mkdir -Force ${target}; mv ${sources.join(', ')} ${target}`
     : `mkdir -p ${target} && mv -n ${sources.join(' ')} ${target}`

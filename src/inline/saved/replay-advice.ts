@@ -1,7 +1,7 @@
 // Tells the reader of a log how to repeat a failure, without any file of the machine that found it.
 
-import { formatHostSettings } from '../../corpus/host.ts'
 import { formatTestCommand, replayVariable } from '../../corpus/inline-failure.ts'
+import { formatRegion } from '../../corpus/region/region.ts'
 import { encodeTokenWithOriginal } from '../../corpus/token-original.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { formatSeedArgument, parseRunName } from '../../explore/run-name.ts'
@@ -41,14 +41,14 @@ export function formatReplayAdvice(record: FailureRecord, discovery: Discovery):
       ...(savedPath === undefined
         ? []
         : [`Saved as ${savedPath}, which is replayed first from now on.`]),
-      formatReplay('To run it alone, on any machine', token),
+      formatReplay('To run it alone, in any checkout', token),
     ]
   // All systematic runs of a test have one label.
   const options =
     parseRunName(seed)?.kind === 'systematic' ? searchOptions : `seed: ${formatSeedLiteral(seed)}`
   return [
     ...lines,
-    `Its plan is too long for a token. To find it again on another machine, run the same code with { ${options} }. It was found with lightcone ${record.engine}, ${formatHostSettings(record.host!)}.`,
+    `Its plan is too long for a token. To find it again on another machine, run the same code with { ${options} }. It was found with lightcone ${record.engine}, Node ${record.host!.node}, ${formatRegion(record.host!)}.`,
   ]
 }
 

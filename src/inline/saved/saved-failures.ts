@@ -4,6 +4,8 @@ import {
   formatFailureName,
   type NamedFailure,
 } from '../../corpus/named-replay.ts'
+import { type Region, withRegion } from '../../corpus/region/region.ts'
+import { describeRegionDoubt } from '../../corpus/region/test-replay.ts'
 import { checkSavedFailure } from '../../corpus/replay-saved.ts'
 import { describeSkippedFault } from '../../corpus/skipped-fault.ts'
 import { describeStaleFailure } from '../../corpus/stale-failure.ts'
@@ -30,14 +32,23 @@ interface ReplayContext {
   readonly executeTest: (plan: Plan, record?: boolean) => Run
 }
 
+interface ReplayedFailure {
+  readonly run: Run
+  /** The sentences that introduce its report if it fails. */
+  readonly origin: string
+  readonly isShrunk: boolean
+  /** See `ReplayRegion`. */
+  readonly region: Region | undefined
+}
+
 /**
- * Yields the run of each saved failure, with the sentence that introduces its report if it fails.
+ * Yields the run of each saved failure.
  * @throws UsageError if a failure no longer fits the test.
  */
 export function* replaySavedFailures(
   saved: readonly NamedFailure[],
   context: ReplayContext,
-): Generator<{ readonly run: Run; readonly origin: string; readonly isShrunk: boolean }> {
+): Generator<ReplayedFailure> {
   const { inline, seedCount, diagnostics, isNamed, executeTest } = context
   const { scenario } = inline
   const search = new RegressionSearch(scenario, { failureCount: saved.length, seeds: seedCount })
@@ -54,9 +65,14 @@ export function* replaySavedFailures(
     unmuteForEndlessLoop(failure)
     const record = dropLostOperations({ path, failure }, context)
     if (record === null) continue
-    const { result, note, stale, skipped } = checkSavedFailure(scenario, record, search, {
-      executeTest,
-    })
+    const { result, note, stale, skipped, region, doubt } = checkSavedFailure(
+      scenario,
+      record,
+      search,
+      {
+        executeTest,
+      },
+    )
     const skippedOperations =
       result.outcome === 'passes' &&
       inline.explainSkippedOperations?.(record.plan.operations[testNodeName] ?? [])
@@ -65,8 +81,11 @@ export function* replaySavedFailures(
     else if (skipped !== undefined) diagnostics.add(describeSkippedFault(named.path, skipped))
     else if (stale !== undefined && named.path !== undefined)
       diagnostics.add(describeStaleFailure(path, stale))
-    else if (isNamed && result.outcome === 'passes')
-      diagnostics.add(describePassingReplay(named, executeTest(result.run.plan, true), stale))
+    else if (doubt !== undefined) diagnostics.add(describeRegionDoubt(named.path, doubt))
+    else if (isNamed && result.outcome === 'passes') {
+      const recorded = withRegion(region, () => executeTest(result.run.plan, true))
+      diagnostics.add(describePassingReplay(named, recorded, stale))
+    }
     const outdated =
       result.run.verdict === 'violated' && named.path !== undefined
         ? describeOutdatedOperations(inline, { path, failure }, result.run.plan)
@@ -78,7 +97,7 @@ export function* replaySavedFailures(
     ]
       .filter(Boolean)
       .join(' ')
-    yield { run: result.run, origin, isShrunk: isShrunkPlan(failure, result.run.plan) }
+    yield { run: result.run, origin, isShrunk: isShrunkPlan(failure, result.run.plan), region }
   }
 }
 

@@ -1,11 +1,11 @@
 // Collects a test file's calls of `simulated`. Once its tests have ended, reports the saved failures
 // that none of them has taken.
 
-import { existsSync, realpathSync } from 'node:fs'
-import { basename, dirname, join, resolve } from 'node:path'
+import { realpathSync } from 'node:fs'
+import { basename } from 'node:path'
 import {
-  defaultCorpusName,
   listOwnerNames,
+  locateOwnerFile,
   parseTestFileName,
   readRequestedFailure,
   replayVariable,
@@ -103,12 +103,8 @@ function requireRequestTaken(path: string, calls: readonly FailureFiles[]): void
 }
 
 function mayBelongElsewhere(requested: NamedFailure, path: string): boolean {
-  if (requested.path !== undefined) {
-    const fileFolder = resolve(requested.path, '../..')
-    const owner = join(fileFolder, '../..', basename(fileFolder))
-    if (basename(dirname(fileFolder)) === defaultCorpusName && existsSync(owner))
-      return realpathSync(owner) !== realpathSync(path)
-  }
+  const owner = locateOwnerFile(requested)
+  if (owner !== undefined) return realpathSync(owner) !== realpathSync(path)
   const fileNames = listOwnerNames(requested).map((name) => parseTestFileName(name)!)
   const project = new ProjectFiles(projectFolder())
   if (fileNames.flatMap((name) => project.find(name)).some((other) => other !== path)) return true

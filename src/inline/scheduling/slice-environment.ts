@@ -8,6 +8,7 @@ import { checkMicrotaskDrain } from '../run/microtasks.ts'
 import { trackOwners } from '../run/ownership.ts'
 import { isolateGrpcState } from '../sockets/grpc-state.ts'
 import { waitForFetchParser } from '../sockets/http.ts'
+import { applyContextCalls } from '../vitest/test-context.ts'
 import { forgetAsyncAssertions } from '../vitest/vitest-state.ts'
 
 /** Waits for real work that a run could otherwise find half done. */
@@ -25,5 +26,5 @@ export function enterSimulation<Result>(work: () => Result, isFirstSlice: boolea
   // Async work is attributed to the node that started it (its owner), and vitest is kept from
   // waiting for assertions that a crash abandons.
   const runSlice = () => forgetAsyncAssertions(() => keepWrappers(() => trackOwners(work)))
-  return refuseRealClients(runSlice, isFirstSlice)
+  return applyContextCalls(() => refuseRealClients(runSlice, isFirstSlice))
 }

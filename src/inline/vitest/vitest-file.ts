@@ -1,13 +1,12 @@
 import { resolve } from 'node:path'
 import { getOrCreate } from '../../simulator/data/collections.ts'
+import { getTitle, listTests } from '../../testing/current-test.ts'
 import type { DeclaredTest, RunnerFile } from '../jest/jest-state.ts'
 import {
   callVitest,
   findVitestExports,
-  getTitle,
   getWorker,
   hasNamedCall,
-  listTests,
   type Task,
 } from './vitest-state.ts'
 
@@ -26,7 +25,7 @@ export function findVitestFile(): RunnerFile | undefined {
       task.onFinished.unshift(() => task.result?.state === 'pass' && !task.fails && check())
     },
     onEnd(check) {
-      const hook = () => check(listTests(file).map(describeTest))
+      const hook = () => check(listTests<Task>(file).map(describeTest))
       whenCollected(file, () => {
         if (file.mode === 'skip') runWithoutTests(hook)
         // vitest runs these hooks in reverse.

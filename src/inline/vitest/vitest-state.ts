@@ -5,6 +5,7 @@ import { normalize } from 'node:path'
 import { libraryRoot } from '../../runner/package-paths.ts'
 import { getOrCreate, increment } from '../../simulator/data/collections.ts'
 import { readCode } from '../../simulator/data/source-text.ts'
+import { getTitle, listTests } from '../../testing/current-test.ts'
 import {
   type CallName,
   formatCallTitle,
@@ -26,6 +27,8 @@ export interface Task {
   readonly tasks?: readonly Task[]
   readonly result?: {
     state: string
+    /** Set by `context.skip`. */
+    pending?: boolean
     retryCount?: number
     repeatCount?: number
     errors?: { message: string }[]
@@ -124,6 +127,7 @@ interface VitestExports {
   }
   /** Since vitest 4.1. */
   readonly TestRunner?: {
+    readonly prototype: object
     readonly getSuiteHooks: (suite: Task) => { readonly afterAll: (() => void)[] }
   }
   readonly chai?: { readonly AssertionError: unknown }
@@ -153,7 +157,7 @@ export function nameCurrentCall(): CallName | null {
     file: test.file.filepath,
     name: test.name,
     title: formatCallTitle(getTitle(test), count),
-    sameTitle: locateAmongSameTitles(test, listTests(test.file), getTitle),
+    sameTitle: locateAmongSameTitles(test, listTests<Task>(test.file), getTitle),
   }
 }
 
@@ -192,14 +196,6 @@ export function describeCurrentTest(): RepeatableTest | null {
 /** Calls a method of vitest's main process. */
 export function callVitest(method: string, args: readonly unknown[]): Promise<unknown> {
   return getWorker()!.rpc[method]!(...args)
-}
-
-export function getTitle({ name, suite }: Task): string {
-  return suite === undefined ? name : `${getTitle(suite)} > ${name}`
-}
-
-export function listTests(task: Task): Task[] {
-  return task.tasks?.flatMap(listTests) ?? [task]
 }
 
 function identifyAttempt({ result }: Task): string {

@@ -1,5 +1,6 @@
 import { type SavedFailure, saveFailure } from '../../corpus/corpus.ts'
 import { createFailureSource } from '../../corpus/host.ts'
+import { findOtherRegion } from '../../corpus/region/region.ts'
 import {
   createInconclusiveOutcome,
   isStillFailing,
@@ -12,6 +13,7 @@ import { type Failure, firstFailures } from '../../explore/batch.ts'
 import { addSchedule } from '../../explore/regression/record-schedule.ts'
 import { createFailureRecord } from '../../explore/replay/create-failure-record.ts'
 import { formatRunSubject } from '../../explore/run-name.ts'
+import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
@@ -27,8 +29,12 @@ export async function replaySavedFailures(
   stall: number,
 ): Promise<SavedOutcome[]> {
   const outcomes: SavedOutcome[] = []
+  // A thread has one region.
+  const regions = saved.map(({ failure }) => findOtherRegion(failure))
   while (outcomes.length < saved.length) {
-    const remaining = saved.slice(outcomes.length)
+    const region = regions[outcomes.length]
+    const end = regions.findIndex((it, index) => index > outcomes.length && !equal(it, region))
+    const remaining = saved.slice(outcomes.length, end < 0 ? undefined : end)
     const completed: SavedOutcome[] = []
     // A task that is repeated on the main thread reports its first outcomes again.
     const onProgress = (outcome: SavedOutcome) => {
@@ -38,7 +44,7 @@ export async function replaySavedFailures(
       const results = await runWithFreshState<CorpusTask, SavedOutcome, SavedOutcome[]>(
         'corpus-worker',
         { file, saved: remaining },
-        { stall, onProgress },
+        { stall, onProgress, region },
       )
       outcomes.push(...results)
     } catch (error) {

@@ -13,7 +13,8 @@ import {
   restoreLetterCase,
   scenarioFolder,
 } from '../../corpus/project.ts'
-import { formatCommand } from '../../corpus/shell-command.ts'
+import { formatCommand, toOperand } from '../../corpus/shell-command.ts'
+import { isToken } from '../../corpus/token.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { didYouMean } from '../../simulator/kernel/nearest.ts'
 import type { Parameters } from '../../simulator/simulation/scenario/scenario.ts'
@@ -110,6 +111,19 @@ function resolveArgument(argument: string): FoundFile[] {
 /** Resolves a name to a user file, ignoring built-in scenarios. */
 export function findUserFile(name: string): string | undefined {
   return findScriptFile(getSearchPaths(name))
+}
+
+/** Returns the argument that selects a scenario: its name, unless that means something else. */
+export function formatScenarioArgument({ name, path }: ScenarioFile): string {
+  const isMisread = name.startsWith('-') || name.endsWith('.json') || isToken(name)
+  const found = findUserFile(name)
+  if (
+    !isMisread &&
+    (found === undefined || !isFile(path) || realpathSync(found) === realpathSync(path))
+  )
+    return name
+  const relativePath = formatPath(path)
+  return isToken(relativePath) ? `./${relativePath}` : toOperand(relativePath)
 }
 
 export function hasScenarioFile(name: string): boolean {

@@ -4,7 +4,7 @@ import { compileCached } from '../../compiler/compile.ts'
 import { libraryRequire } from '../../compiler/files.ts'
 import { resolveInProject } from '../../compiler/resolve.ts'
 import { formatPath, isFile } from '../../corpus/project.ts'
-import { packageRunner, quoteShellArgument } from '../../corpus/shell-command.ts'
+import { packageRunner, quoteShellArgument, toOperand } from '../../corpus/shell-command.ts'
 import { commandFilter } from '../../credentials/credential-filter.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { getErrorMessage, UsageError } from '../../simulator/kernel/errors.ts'
@@ -60,7 +60,7 @@ export async function loadScenario(file: ScenarioFile, loader = sharedLoader): P
   const path = formatPath(file.path)
   if (isTest(file.path, readSource(file)))
     throw new UsageError(
-      `Expected a scenario, got the test ${path}, which vitest runs:\n  ${packageRunner} vitest run ${quoteShellArgument(path)}`,
+      `Expected a scenario, got the test ${path}, which vitest runs:\n  ${packageRunner} vitest run ${quoteShellArgument(toOperand(path))}`,
     )
   const exported = await importDefault(file, loader)
   if (isScenario(exported)) {

@@ -4,6 +4,7 @@
 
 import { setImmediate } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
+import type { Region } from '../../corpus/region/region.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { mayStartThreads } from './first-thread.ts'
@@ -45,6 +46,7 @@ interface MainThreadOptions<Progress> {
   /** The timeout for the responses of external nodes, in ms. */
   readonly stall: number
   readonly kill: AbortSignal | undefined
+  readonly region: Region | undefined
   readonly onMessage: (message: Packed<Progress>) => void
 }
 
@@ -54,7 +56,7 @@ let queue: Promise<unknown> = Promise.resolve()
 export function runOnMainThread<Task, Progress, Result>(
   module: string,
   task: Task,
-  { stall, kill, onMessage }: MainThreadOptions<Progress>,
+  { stall, kill, onMessage, region }: MainThreadOptions<Progress>,
 ): Promise<Reply<Result>> {
   const postMessage = (message: Packed<Progress>) =>
     withoutDeterminismGuard(() => onMessage(message))
@@ -64,7 +66,7 @@ export function runOnMainThread<Task, Progress, Result>(
     await setImmediate(undefined, { signal: kill })
     const vitals = createVitals(stall)
     return await withDefaultInterrupt(() =>
-      entry({ task: pack(task), vitals, port: { postMessage }, hasFallback: false }),
+      entry({ task: pack(task), vitals, port: { postMessage }, hasFallback: false, region }),
     )
   })
   queue = turn.catch(() => undefined)

@@ -2,6 +2,7 @@
 
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads'
 import type { Tinypool } from 'tinypool'
+import { getActiveRegion, type Region } from '../../corpus/region/region.ts'
 import { commandFilter } from '../../credentials/credential-filter.ts'
 import { isDebugging } from '../../processes/debugging.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -26,6 +27,8 @@ export interface ThreadOptions<Progress> {
   readonly kill?: AbortSignal
   /** Ports in the task to transfer to the thread. */
   readonly transfer?: readonly MessagePort[]
+  /** By default, that of this thread. */
+  readonly region?: Region | undefined
 }
 
 /** The watchdog has ended a task. */
@@ -55,15 +58,18 @@ export async function runOnFirstThread<Task, Progress, Result>(
 /** Scenarios that have run on the first thread, and may have modified module-level state. */
 const scenariosAlreadyRun = new WeakSet<Scenario>()
 
-/** Like {@link runOnFirstThread}, but starts another thread if the scenario has already run there. */
+/**
+ * Like {@link runOnFirstThread}, but starts another thread if the scenario has already run there, or
+ * if its modules must be loaded in a region that later tasks do not have.
+ */
 export async function runWithFreshState<Task extends ScenarioTask, Progress, Result>(
   module: string,
   task: Task,
   options: Omit<ThreadOptions<Progress>, 'nodes'> & Partial<Pick<ThreadOptions<Progress>, 'nodes'>>,
 ): Promise<Result> {
   const scenario = await loadScenario(task.file)
-  const run = scenariosAlreadyRun.has(scenario) ? runInWorker : runOnFirstThread
-  scenariosAlreadyRun.add(scenario)
+  const run = scenariosAlreadyRun.has(scenario) || options.region ? runInWorker : runOnFirstThread
+  if (!options.region) scenariosAlreadyRun.add(scenario)
   return await run(module, task, { nodes: Object.keys(scenario.nodes), ...options })
 }
 
@@ -93,7 +99,8 @@ export async function runInPool<Task, Progress, Result>(
 ): Promise<Result> {
   const file = isFallbackAllowed() ? (task as Partial<ScenarioTask>).file : undefined
   if (file === undefined || !needsMainThread(file)) {
-    const request = { task: pack(task), hasFallback: file !== undefined }
+    const { region = getActiveRegion() } = options
+    const request = { task: pack(task), hasFallback: file !== undefined, region }
     const reply = await send<Task, Progress, Result>(await getPool(), module, request, options)
     if (!('mainThreadReason' in reply)) return readReply(reply)
     fallBack(file!, reply.mainThreadReason)
@@ -104,11 +111,11 @@ export async function runInPool<Task, Progress, Result>(
 async function runHere<Task, Progress, Result>(
   module: string,
   task: Task,
-  { stall, kill, onProgress }: ThreadOptions<Progress>,
+  { stall, kill, onProgress, region }: ThreadOptions<Progress>,
 ): Promise<Result> {
   const onMessage = (message: Packed<Progress>) => onProgress?.(unpack(message))
   return readReply(
-    await runOnMainThread<Task, Progress, Result>(module, task, { stall, kill, onMessage }),
+    await runOnMainThread<Task, Progress, Result>(module, task, { stall, kill, onMessage, region }),
   )
 }
 
@@ -121,7 +128,7 @@ function readReply<Result>(reply: Reply<Result>): Result {
 async function send<Task, Progress, Result>(
   pool: Tinypool,
   module: string,
-  request: Pick<Request<Task>, 'task' | 'hasFallback'>,
+  request: Pick<Request<Task>, 'task' | 'hasFallback' | 'region'>,
   { stall, nodes, onProgress, signal, kill, transfer = [] }: ThreadOptions<Progress>,
 ): Promise<Reply<Result> | { readonly mainThreadReason: string }> {
   const watchdog = startWatchdog(stall, nodes, kill)

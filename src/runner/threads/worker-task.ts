@@ -1,6 +1,7 @@
 // The side of a task that runs in the worker thread. `thread-task.ts` has the main thread's side.
 
 import { isMainThread, type MessagePort } from 'node:worker_threads'
+import { type Region, withRegionAsync } from '../../corpus/region/region.ts'
 import { commandFilter } from '../../credentials/credential-filter.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -32,6 +33,8 @@ export interface Request<Task> extends ThreadTask {
   readonly task: Packed<Task>
   /** Whether the task can be repeated on the main thread, if its scenario needs that. */
   readonly hasFallback: boolean
+  /** Applies to the whole task, and so to the modules that it loads. */
+  readonly region?: Region | undefined
 }
 
 /** A worker's reply. Errors are sent as strings, because they lose their class between threads. */
@@ -55,14 +58,15 @@ export function beginTask(vitals: Int32Array): void {
 export function defineWorker<Task, Result>(
   work: (task: Task & ThreadTask) => Promise<Result>,
 ): WorkerEntry<Task, Result> {
-  return async ({ task, vitals, port, hasFallback }) => {
+  return async ({ task, vitals, port, hasFallback, region }) => {
     beginTask(vitals)
     watchMainThreadCalls(hasFallback ? (reason) => requireMainThread(port, reason) : null)
     const postMessage = (progress: unknown) => port.postMessage(pack(progress))
     const fullTask = { ...unpack(task), vitals, port: { postMessage } }
     const { credentials } = commandFilter
     try {
-      return { result: pack(await failOnUnhandledRejection(() => work(fullTask))), credentials }
+      const run = () => withRegionAsync(region, () => work(fullTask))
+      return { result: pack(await failOnUnhandledRejection(run)), credentials }
     } catch (error) {
       if (error instanceof UsageError) return { usageError: error.message, credentials }
       throw error

@@ -1,5 +1,6 @@
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
+import { formatScenarioArgument } from '../loader/scenario-files.ts'
 import { loadFreshScenario, loadScenario } from '../loader/scenario-loader.ts'
 import { runAndRenderReport } from '../reports/run-page.ts'
 import { type SeedRequest, summarizeSeeds } from '../reports/seed-summary.ts'
@@ -23,7 +24,7 @@ export default defineWorker<UiTask, UiResult>(async (task) => {
   const scenario = freshScenario ?? (await loadScenario(file))
   const { failing, summary } = summarizeSeeds(scenario, task, vitals)
   const seed = failing ? Number(failing.plan.seed) : (shownSeed ?? seeds.first)
-  const commands = [formatCommand('replay', file.name, '--seed', `${seed}`)]
+  const commands = [formatCommand('replay', formatScenarioArgument(file), '--seed', `${seed}`)]
   const { html } = await runAndRenderReport(
     scenario,
     {

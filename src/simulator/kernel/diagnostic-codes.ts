@@ -82,12 +82,12 @@ export const diagnosticCodes = {
   'passing-replay': {
     level: 'note',
     meaning:
-      'A failure that you asked for by its token or file passes. The note says how its run and the machine differ from the saved ones.',
+      'A failure that you asked for passes, or one from another time zone or locale passes with a doubt. The note says how its run and the machine differ from the saved ones.',
   },
   'orphaned-failure': {
     level: 'note',
     meaning:
-      'No inline test replays a saved failure, because its test or its test file was renamed, moved or deleted.',
+      'No inline test or `assert` function replays a saved failure, because its test or its test file was renamed, moved or deleted.',
   },
   'shared-object': {
     level: 'warn',

@@ -70,6 +70,11 @@ export function setSelfGuardingGlobals(replacements: WeakSet<object> | undefined
   selfGuardingGlobals = replacements
 }
 
+/** The traps refer to `Date`, so whoever replaces that between two runs must call this. */
+export function resetTraps(): void {
+  if (guardDepth === 0) traps = null
+}
+
 /** Whether simulated code is running. */
 export const isDeterminismGuardActive = (): boolean => guardDepth > 0 && !isLifted
 

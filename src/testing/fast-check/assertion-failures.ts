@@ -1,4 +1,11 @@
+import { basename } from 'node:path'
 import { createFailureSource } from '../../corpus/host.ts'
+import { withRegion } from '../../corpus/region/region.ts'
+import {
+  describeRegion,
+  describeRegionDoubt,
+  replayWhereFound,
+} from '../../corpus/region/test-replay.ts'
 import { createReplayArgument } from '../../corpus/replay-argument.ts'
 import { encodeToken } from '../../corpus/token.ts'
 import {
@@ -13,6 +20,8 @@ import { fitsScenario } from '../../explore/replay/original-plan.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
 import { locateSteps } from '../../runner/debugger/step-methods.ts'
 import { createSourceLocator } from '../../runner/loader/function-locations.ts'
+import { escapeForTerminal } from '../../simulator/data/format.ts'
+import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { getErrorMessage } from '../../simulator/kernel/errors.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
@@ -23,7 +32,9 @@ import { addHiddenValuesNote } from '../../simulator/trace/credentials.ts'
 import { selectSavedFailures } from '../corpus-selection.ts'
 import { formatReplayCommand, placeholderFileName, savedNote } from '../explained-failure.ts'
 import { FailurePublisher, type SavedFile } from '../failure-publisher.ts'
+import { reportDiagnostics } from '../report-diagnostics.ts'
 import { formatStepNote, readRequestedStep } from '../step-debugging.ts'
+import type { AssertionOwner } from './assertion-owner.ts'
 import { type CheckContext, findFailure, type PlanResults } from './plan-runs.ts'
 import { describeOutdatedOperations } from './search-scope.ts'
 
@@ -54,24 +65,50 @@ export function explainAssertionFailure(
   return createAssertionError(context, publisher, record, { cause, found })
 }
 
-/** @throws Error if a plan that was saved for an `assert` function fails the current one. */
+/** @throws Error if a plan that was saved for this `assert` function still fails it. */
 export function replayAssertionFailures(context: CheckContext): void {
-  const { scenario, location, options } = context
+  const { scenario, location, options, owner } = context
   const { saved } = selectSavedFailures(scenario, location, options.corpus)
+  const notes: Diagnostic[] = []
   for (const { path, failure, isCertain } of saved) {
     if (!failure.failsAssertion || contradictsFixedParameters(scenario, failure.plan)) continue
-    if (!isCertain && !hasSameRun(scenario, failure)) continue
-    const failed = findFailure(context, failure.plan)
+    const relation = owner!.classify(failure)
+    if (relation === 'other') continue
+    const isNamed = relation === 'own' && failure.assertion !== undefined
+    if (!isCertain && !(isNamed ? fitsScenario : hasSameRun)(scenario, failure)) continue
+    const isSame = ({ cause }: { cause: unknown }) =>
+      summarizeMessage(getErrorMessage(cause)).messageDigest === failure.messageDigest
+    const { failed, region, doubt } = replayWhereFound(
+      failure,
+      () => ({ failed: findFailure(context, failure.plan) }),
+      (it) =>
+        it.failed === null ? 'no failure' : isSame(it.failed) ? 'same failure' : 'other failure',
+    )
+    if (doubt !== undefined) notes.push(describeRegionDoubt(path, doubt))
     if (failed === null) continue
+    if (relation === 'unknown' || (relation === 'heir' && !isSame(failed))) {
+      notes.push(describeOrphan(path, failure, owner!))
+      continue
+    }
     const found = [
       `It is a failure that was saved before, as ${path}.`,
+      ...(region ? [describeRegion(region)] : []),
       ...describeOutdatedOperations(options.plan, failure.plan, path),
     ].join(' ')
-    throw createAssertionError(context, new FailurePublisher(scenario), failure, {
-      ...failed,
-      found,
-      replayed: { path, isNew: false },
-    })
+    const details = { ...failed, found, replayed: { path, isNew: false } }
+    throw withRegion(region, () =>
+      createAssertionError(context, new FailurePublisher(scenario), failure, details),
+    )
+  }
+  if (notes.length > 0) reportDiagnostics(scenario, notes)
+}
+
+function describeOrphan(path: string, failure: FailureRecord, owner: AssertionOwner): Diagnostic {
+  const test = [failure.testPath, failure.testTitle].filter(Boolean).join(' > ')
+  return {
+    code: 'orphaned-failure',
+    subject: basename(path, '.json'),
+    message: `the saved failure ${path} fails this assertion, but was saved for one of ${escapeForTerminal(test)}, which has been renamed, moved or changed. If it is this one, replace these fields in the file: ${JSON.stringify(owner.source).slice(1, -1)}`,
   }
 }
 
@@ -135,7 +172,7 @@ function explain(scenario: Scenario, plan: Plan, cause: unknown): ExplainedAsser
 
 /** A run that violates no property is saved under `noCrash`, which every scenario checks. */
 function createFailureRecord(
-  { scenario, location }: CheckContext,
+  { scenario, location, owner }: CheckContext,
   plan: Plan,
   cause: unknown,
 ): FailureRecord {
@@ -146,6 +183,7 @@ function createFailureRecord(
     plan,
     hash: computeHash(scenario, plan),
     failsAssertion: true,
+    ...owner?.source,
     ...summarizeMessage(getErrorMessage(cause)),
   }
 }

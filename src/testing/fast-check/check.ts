@@ -47,6 +47,7 @@ import {
   explainAssertionFailure,
   replayAssertionFailures,
 } from './assertion-failures.ts'
+import { AssertionOwner } from './assertion-owner.ts'
 import { type CheckOptions, checkOptions, checkRuns, defaultRuns } from './check-options.ts'
 import { concludeCheck } from './check-verdict.ts'
 import {
@@ -85,7 +86,12 @@ export function check(scenario: Scenario, options: CheckOptions = {}): void {
   withOutputOfOneRun(() => checkPlans(scenario, options, test))
 }
 
-function checkPlans(scenario: Scenario, options: CheckOptions, test: string | undefined): void {
+function checkPlans(
+  scenario: Scenario,
+  options: CheckOptions,
+  test: string | undefined,
+  earlier?: CheckContext,
+): void {
   is.satisfying('a scenario', isScenario)(scenario, 'the first argument of check()')
   const { assert, file } = checkOptions(options, 'check()')
   watchForStalls()
@@ -121,6 +127,9 @@ function checkPlans(scenario: Scenario, options: CheckOptions, test: string | un
     isDeclared: declaresProperty(scenario, property),
     campaign: createCampaign(searched),
     location,
+    owner:
+      earlier?.owner ??
+      (typeof assert === 'function' ? new AssertionOwner(options, test) : undefined),
   }
   context.campaign.countDepartures()
   replayCorpus(context, varied)
@@ -149,7 +158,7 @@ function checkPlans(scenario: Scenario, options: CheckOptions, test: string | un
     ]
     if (concludeCheck(context, { results, histories, diagnostics }) === 'passed')
       noteUnusedStep(scenario.title)
-    else checkPlans(scenario, { ...options, runs: defaultRuns }, test)
+    else checkPlans(scenario, { ...options, runs: defaultRuns }, test, context)
     return
   }
   printDiagnostics(scenario, context.campaign.batch.diagnostics)

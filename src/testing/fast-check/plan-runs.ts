@@ -11,6 +11,7 @@ import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { findUnexpectedViolation } from '../property-under-test.ts'
 import type { ScenarioTest } from '../scenario-test.ts'
+import type { AssertionOwner } from './assertion-owner.ts'
 import type { CheckOptions } from './check-options.ts'
 import { checkSynchronously } from './compatibility.ts'
 
@@ -19,6 +20,8 @@ export interface CheckContext extends ScenarioTest {
   readonly passes: (run: Run) => boolean
   readonly options: CheckOptions & { readonly runs: number }
   readonly campaign: Campaign
+  /** Set if `assert` is a function. */
+  readonly owner: AssertionOwner | undefined
 }
 
 export type PlanResults = fc.RunDetails<[Plan]>

@@ -1,4 +1,5 @@
 import type { MatcherState } from 'vitest'
+import { findOtherRegion, type Region, withRegion } from '../../corpus/region/region.ts'
 import { parseToken } from '../../corpus/token.ts'
 import { CredentialFilter } from '../../credentials/credential-filter.ts'
 import { differenceOf } from '../../explore/diff.ts'
@@ -43,12 +44,16 @@ const modes: Readonly<Record<string, SimulationOptions>> = {
  * trace hash is the same in all modes.
  */
 export function toReplayIdentically(this: MatcherState, received: unknown): MatcherResult {
-  const { result } = runQuietly(() => compareModes(this, received))
+  const { result } = runQuietly(() => {
+    const reference = getReferenceRun(received)
+    const { isMet, text } = withRegion(reference.region, () => compareModes(this, reference))
+    return { isMet, text: () => withRegion(reference.region, text) }
+  })
   return toMatcherResult(this, toReplayIdentically, result)
 }
 
-function compareModes({ isNot }: MatcherState, received: unknown): Expectation {
-  const { scenario, options, hash, source } = getReferenceRun(received)
+function compareModes({ isNot }: MatcherState, reference: ReferenceRun): Expectation {
+  const { scenario, options, hash, source } = reference
   const hashes = Object.entries(modes).map(
     ([mode, modeOptions]) =>
       [mode, simulate(scenario, { ...options, ...modeOptions }).hash] as const,
@@ -99,6 +104,7 @@ interface ReferenceRun {
   readonly hash: string
   /** Where the hash comes from, for the failure message. */
   readonly source: string
+  readonly region?: Region | undefined
 }
 
 function getReferenceRun(received: unknown): ReferenceRun {
@@ -124,6 +130,7 @@ function getReferenceRun(received: unknown): ReferenceRun {
       scenario: checked,
       options,
       hash: saved.hash,
+      region: findOtherRegion(saved),
       source: `the token (lightcone ${saved.engine})`,
     }
   }

@@ -1,0 +1,68 @@
+type Method = (...args: unknown[]) => unknown
+
+/** Temporary replacements of built-ins. Code may keep a reference to one, so they also expire. */
+export class Patches {
+  private readonly restorers: (() => void)[] = []
+  private isActive = true
+
+  /** Calls `replacement` instead of a method or getter. It gets a function that calls the original. */
+  replace<Self>(
+    owner: object,
+    name: string,
+    replacement: (self: Self, args: unknown[], callOriginal: Method) => unknown,
+  ): void {
+    this.wrap(owner, name, {
+      apply: (original, self, args) =>
+        this.isActive
+          ? replacement(self, args, (...given) => Reflect.apply(original, self, given))
+          : Reflect.apply(original, self, args),
+    })
+  }
+
+  /** Changes the arguments of a method or a class. `observe` gets each result. */
+  replaceArguments(
+    owner: object,
+    name: string,
+    change: (args: unknown[]) => unknown[],
+    observe: (result: object) => void = () => {},
+  ): void {
+    const call = (args: unknown[], callOriginal: (given: unknown[]) => object) => {
+      if (!this.isActive) return callOriginal(args)
+      const result = callOriginal(change(args))
+      observe(result)
+      return result
+    }
+    this.wrap(owner, name, {
+      apply: (original, self, args) =>
+        call(args, (given) => Reflect.apply(original, self, given) as object),
+      construct: (original, args, target) =>
+        call(args, (given) => Reflect.construct(original, given, target)),
+    })
+  }
+
+  onRestore(restore: () => void): void {
+    this.restorers.push(restore)
+  }
+
+  restore(): void {
+    this.isActive = false
+    for (const restore of this.restorers.splice(0).reverse()) restore()
+  }
+
+  private wrap(owner: object, name: string, handler: ProxyHandler<Method>): void {
+    const descriptor = Object.getOwnPropertyDescriptor(owner, name)
+    const original: unknown = descriptor?.get ?? descriptor?.value
+    if (typeof original !== 'function') return
+    const wrapper = new Proxy(original as Method, handler)
+    this.define(owner, name, descriptor!.get ? 'get' : 'value', wrapper)
+    // Cloning libraries compare the constructor of a value with the global class.
+    if (original.prototype?.constructor === original)
+      this.define(original.prototype, 'constructor', 'value', wrapper)
+  }
+
+  private define(owner: object, name: string, field: 'get' | 'value', value: unknown): void {
+    const before = Object.getOwnPropertyDescriptor(owner, name)!
+    Object.defineProperty(owner, name, { [field]: value })
+    this.onRestore(() => Object.defineProperty(owner, name, before))
+  }
+}
