@@ -26,7 +26,7 @@ import { checkScenarioCopy } from '../simulator/simulation/scenario/validate-sce
 import type { Run } from '../simulator/simulation/simulation.ts'
 import { mergeFaultCoverage } from './coverage-gaps.ts'
 import { addDepartureCounts, type DepartureCount } from './departures/departure-count.ts'
-import type { GuidedRunResult } from './guided/guided-search.ts'
+import type { GuidedRunResult } from './guided/confirmed-run.ts'
 import type { IdleStates } from './idle-states.ts'
 import { type MetricTally, summarizeMetrics } from './metric-summary.ts'
 import { listLinkFaults } from './pins/link-table.ts'

@@ -260,7 +260,7 @@ export function stopsNode({ type }: Fault): boolean {
 }
 
 /** Whether a generated fault could equally occur at another time. */
-function isMovable(fault: Fault): boolean {
+export function isMovable(fault: Fault): boolean {
   return getDuration(fault) !== undefined && isStandaloneKind(faultLabel(fault))
 }
 

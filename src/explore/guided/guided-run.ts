@@ -3,7 +3,7 @@
  * messages, and passes them to the tactics that its strategy enables: nemeses (fault injectors) act
  * after selected steps, message rules lose, delay or duplicate groups of messages, stale messages
  * arrive after role changes, held messages after rare steps, and randomized timers are made to
- * expire together.
+ * expire together. An aimed run has none of these, and hits one kind of step of a composed system.
  *
  * Invariants: every decision comes from one random stream, so the run depends only on its seed; no
  * tactic exceeds `AllowedFaults`; faults end and late messages arrive by the time at which the
@@ -22,7 +22,9 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Run, Simulation } from '../../simulator/simulation/simulation.ts'
 import type { SimulationOptions } from '../../simulator/simulation/simulation-options.ts'
 import {
+  createDeliveryPolicy,
   type DeliveryDecision,
+  type DeliveryPolicy,
   LinkMessageCounter,
 } from '../../simulator/simulation/transport/pinned-network.ts'
 import {
@@ -34,6 +36,7 @@ import { AlignedTimers } from './aligned-timers.ts'
 import { type AllowedFaults, hasMovableFaults } from './allowed-faults.ts'
 import { ChangedArrivals } from './changed-arrivals.ts'
 import { FaultScheduler } from './fault-scheduler.ts'
+import { StepAimer } from './glue/step-aimer.ts'
 import { HeldMessages } from './held-messages.ts'
 import { LateDeliveries } from './late-deliveries.ts'
 import { LossyPartition } from './lossy-partition.ts'
@@ -63,6 +66,11 @@ export interface GuidedRunIdentity {
   readonly kind: StrategyKind
   /** See `TrafficProfile`. The last phase goes on after it, because a run may take longer. */
   readonly horizon?: Micros | undefined
+  /**
+   * The plan to which the run adds its faults, in place of the one that the seed draws. It may have a
+   * pinned network, but no pins.
+   */
+  readonly base?: Plan
 }
 
 export class GuidedRun {
@@ -71,6 +79,8 @@ export class GuidedRun {
   private readonly classifier = new MessageClassifier()
   private readonly counts: LinkMessageCounter
   private readonly arrivals: ChangedArrivals
+  /** Delivers the undisturbed messages of a pinned network; `null` for the scenario's own. */
+  private readonly fixedDeliveries: DeliveryPolicy | null
   private readonly timers: AlignedTimers
   private readonly scheduler: FaultScheduler
   private readonly lateDeliveries: LateDeliveries | null
@@ -85,6 +95,7 @@ export class GuidedRun {
   private rules: MessageRules | null = null
   private heldMessages: HeldMessages | null = null
   private rounds: RoundPartitions | null = null
+  private aimer: StepAimer | null = null
   /** Whether the current nemeses react to the kinds of step that take work to detect. */
   private detects = { disk: false, role: false, state: false }
   /** Whether a message was sent over a connection, which a lossy partition cannot affect. */
@@ -94,7 +105,7 @@ export class GuidedRun {
   constructor(
     scenario: Scenario,
     allowedFaults: AllowedFaults,
-    { seed, kind, horizon = Infinity }: GuidedRunIdentity,
+    { seed, kind, horizon = Infinity, base }: GuidedRunIdentity,
     options: GuidedRunOptions,
     isRecorded: boolean,
     errors = new SearchErrors(),
@@ -112,13 +123,12 @@ export class GuidedRun {
     this.strategy = strategy
     this.timers = new AlignedTimers(random, end, isRecorded)
     const simulation = new Simulation(scenario, {
-      plan: allowedFaults.createBasePlan(
-        seed,
-        strategy.keepsBackgroundFaults ? outages : undefined,
-      ),
+      plan:
+        base ??
+        allowedFaults.createBasePlan(seed, strategy.keepsBackgroundFaults ? outages : undefined),
       // The policy that decides how each message is delivered.
       fates: {
-        next: errors.record(this.onSend.bind(this)),
+        next: errors.record((base?.network ? this.onFixedSend : this.onSend).bind(this)),
         onConnectionSend: errors.record(this.onConnectionSend.bind(this)),
         onCutInFlight: errors.record(() => this.lateDeliveries?.onCutInFlight()),
         onCallFaultMissed: errors.record(() => this.lateDeliveries?.onCallFaultMissed()),
@@ -145,6 +155,8 @@ export class GuidedRun {
     this.context = context
     this.counts = new LinkMessageCounter(nodes.length)
     this.arrivals = new ChangedArrivals(isRecorded)
+    const { network, eventList } = simulation.components
+    this.fixedDeliveries = base ? createDeliveryPolicy(base, nodes, network, eventList) : null
     this.scheduler = new FaultScheduler(context, strategy.allowsRecovery)
     const hasStaleMessages = strategy.phases.some((phase) => phase.staleMessages !== undefined)
     const deliversLate = hasStaleMessages || strategy.phases.some((phase) => phase.heldMessages)
@@ -165,7 +177,7 @@ export class GuidedRun {
   execute(): Run {
     const { context, scheduler } = this
     for (const phase of this.strategy.phases) {
-      const { until, messageRules, rounds, heldMessages } = phase
+      const { until, messageRules, rounds, heldMessages, aim } = phase
       // The turns are planned for one variant of a swarm, and this one may allow other faults.
       const strategies = (phase.nemeses ?? []).filter(
         ({ kinds }) =>
@@ -180,6 +192,7 @@ export class GuidedRun {
       this.heldMessages = heldMessages
         ? new HeldMessages(context, heldMessages, this.lateDeliveries!)
         : null
+      this.aimer = aim ? new StepAimer(context, aim, scheduler) : null
       this.staleMessages?.setStrategy(phase.staleMessages ?? null)
       this.timers.strategy = phase.timers ?? null
       context.simulation.runUntil(until)
@@ -196,7 +209,7 @@ export class GuidedRun {
     return {
       ...plan,
       faults: sortByTime([...plan.faults, ...this.scheduler.listFaults()]),
-      ...(pins.length > 0 && { pins }),
+      ...(pins.length > 0 && (plan.network ? { network: { ...plan.network, pins } } : { pins })),
       ...(this.timers.pins.length > 0 && { timers: this.timers.pins }),
     }
   }
@@ -225,6 +238,10 @@ export class GuidedRun {
     return decision
   }
 
+  private onFixedSend(...sent: Parameters<DeliveryPolicy['next']>): DeliveryDecision | null {
+    return this.onSend(...sent) ?? this.fixedDeliveries!.next(...sent)
+  }
+
   private onConnectionSend(from: number, to: number, message: AnyMessage): void {
     const { simulation, end } = this.context
     this.usesConnections = true
@@ -232,6 +249,7 @@ export class GuidedRun {
   }
 
   private decide(sent: OutgoingMessage): DeliveryDecision | null {
+    if (this.aimer !== null) return this.aimer.decide(sent)
     let byFault = this.rounds?.loses(sent) || this.lossyPartition?.loses(sent) ? lost : null
     for (const nemesis of this.nemeses) byFault ??= nemesis.decide(sent)
     const isCut = byFault === lost

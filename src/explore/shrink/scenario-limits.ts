@@ -4,7 +4,7 @@
 // Anything may be removed. A value may change only within its declared range or, if it is already
 // outside (as in a hand-written plan), towards that range.
 
-import { getOrCreate } from '../../simulator/data/collections.ts'
+import { getOrCreate, mapValues } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import {
   countBudgetConflicts,
@@ -18,7 +18,7 @@ import type { Span } from '../../simulator/faults/generator.ts'
 import { isServiceFaults } from '../../simulator/faults/service-faults.ts'
 import { Random } from '../../simulator/kernel/random.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
-import { getFaultContext } from '../../simulator/simulation/scenario/plan.ts'
+import { getFaultContext, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type {
   Pin,
@@ -61,6 +61,14 @@ export function findStartTimeMin(scenario: Scenario, client: string): Micros {
   return sampleOperations(scenario, client, random)
     .flatMap((operation) => getStartTime(operation) ?? [])
     .reduce((min, at) => Math.min(min, random.minByResult.get(at) ?? Infinity), Infinity)
+}
+
+/** Returns a plan with another seed, and the workload that the clients draw from it. */
+export function redrawWorkload(scenario: Scenario, plan: Plan, seed: string): Plan {
+  const draw = (client: string) =>
+    scenario.drawOperations?.(seed, client) ??
+    sampleOperations(scenario, client, new Random(`${seed}/operations/${client}`))
+  return { ...plan, seed, operations: mapValues(plan.operations, (_, client) => draw(client)) }
 }
 
 function sampleOperations(

@@ -39,6 +39,7 @@ function record(faults: Scenario['faults'], count: number, options = {}, otherNo
     settlesEarly: false,
     broadcasts: ['requestVote'],
     announcements: [],
+    glueSteps: [],
   })
   return Array.from({ length: count }, (_, number) => {
     const identity = { seed: `game ${number}`, kind: turns[number % turns.length] }

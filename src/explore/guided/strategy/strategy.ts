@@ -7,6 +7,7 @@
 import type { Random } from '../../../simulator/kernel/random.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { AllowedFaults } from '../allowed-faults.ts'
+import type { StepAim } from '../glue/step-aimer.ts'
 import type { LossyPartitionStrategy } from '../lossy-partition.ts'
 import { drawDuration } from '../run-context.ts'
 import {
@@ -52,6 +53,11 @@ export type StrategyKind = ((drawer: TacticDrawer) => Tactics) | 'mixed'
 
 const combinedTurnsMax = 16
 
+/** How often each aim has a turn while the other strategies have theirs once. */
+const turnsPerAim = 3
+/** The most aimed runs for each other run. */
+const aimedRatioMax = 2
+
 /**
  * Lists the kinds of strategy that can act on the scenario, in the order of their turns.
  * @param isSuite A suite has too few guided runs for held messages and combinations.
@@ -62,10 +68,34 @@ export function listTurns(
   isSuite = false,
 ): StrategyKind[] {
   const turns = listTurnsOfMix(allowedFaults, traffic, isSuite)
-  if (traffic.horizon === undefined || !traffic.settlesEarly) return turns
+  if (traffic.horizon === undefined || !traffic.settlesEarly) return addAimedTurns(turns, traffic)
   // A short inline test may make one decision or several, and neither mix is best for both.
   const others = listTurnsOfMix(allowedFaults, { ...traffic, settlesEarly: false }, isSuite)
   return turns.flatMap((kind, index) => [kind, others[index % others.length]!])
+}
+
+/**
+ * Spreads runs that crash the glue at one kind of step among the other turns, which keep their order.
+ * The less glue a system has, the fewer of its runs they take.
+ */
+function addAimedTurns(turns: StrategyKind[], { glueSteps }: TrafficProfile): StrategyKind[] {
+  const aims = (['crash before', 'crash after'] as const).flatMap((action) =>
+    glueSteps.map((step) => aimAt({ step, action })),
+  )
+  if (aims.length === 0) return turns
+  const repeat = (kinds: StrategyKind[], count: number) =>
+    Array.from({ length: count }, () => kinds).flat()
+  const aimed = repeat(aims, turnsPerAim)
+  return interleave([
+    repeat(turns, Math.ceil(aimed.length / (aimedRatioMax * turns.length))),
+    aimed,
+  ])
+}
+
+/** Returns the strategy of an aimed run. */
+export function aimAt(target: StepAim): StrategyKind {
+  const aim = () => ({ aim: target })
+  return aim
 }
 
 function listTurnsOfMix(
@@ -113,8 +143,13 @@ function listTurnsOfMix(
 type Share = readonly [kind: StrategyKind, applies: boolean, count: number]
 
 function spreadTurns(shares: readonly Share[]): StrategyKind[] {
-  const turns = shares.flatMap(([kind, applies, count]) =>
-    applies ? Array.from({ length: count }, (_, turn) => ({ kind, position: turn / count })) : [],
+  return interleave(shares.map(([kind, applies, count]) => Array(applies ? count : 0).fill(kind)))
+}
+
+/** Merges lists so that each is spread evenly over the result. */
+function interleave(lists: readonly (readonly StrategyKind[])[]): StrategyKind[] {
+  const turns = lists.flatMap((kinds) =>
+    kinds.map((kind, turn) => ({ kind, position: turn / kinds.length })),
   )
   return turns.sort((a, b) => a.position - b.position).map(({ kind }) => kind)
 }

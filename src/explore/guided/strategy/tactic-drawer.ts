@@ -10,6 +10,7 @@ import type { Random } from '../../../simulator/kernel/random.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { TimerStrategy } from '../aligned-timers.ts'
 import type { AimedFaultKind, AllowedFaults } from '../allowed-faults.ts'
+import type { StepAim } from '../glue/step-aimer.ts'
 import type { HoldStrategy } from '../held-messages.ts'
 import type { LossyPartitionStrategy } from '../lossy-partition.ts'
 import type { MessageAction, MessageRuleStrategy, RuleScope } from '../message-rules.ts'
@@ -33,6 +34,8 @@ export interface Tactics {
   /** Excludes `messageRules` and `staleMessages`. */
   readonly heldMessages?: HoldStrategy
   readonly timers?: TimerStrategy
+  /** Excludes all others. */
+  readonly aim?: StepAim
 }
 
 /** Gives almost all randomized timers their shortest delay, so that candidates race. */

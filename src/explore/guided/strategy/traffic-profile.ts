@@ -6,10 +6,13 @@ import type {
   SendArguments,
 } from '../../../simulator/simulation/interceptor.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../../../simulator/simulation/simulate.ts'
 import { Simulation } from '../../../simulator/simulation/simulation.ts'
 import type { SimulationOptions } from '../../../simulator/simulation/simulation-options.ts'
+import { redrawWorkload } from '../../shrink/scenario-limits.ts'
 import { isInlineTest } from '../../systematic/base-plan.ts'
 import type { AllowedFaults } from '../allowed-faults.ts'
+import { findGlue, listStepKinds, mayHaveGlue, type StepKind } from '../glue/glue-steps.ts'
 
 /** How a scenario's nodes communicate without generated crashes and network faults. */
 export interface TrafficProfile {
@@ -23,9 +26,16 @@ export interface TrafficProfile {
   readonly broadcasts: readonly string[]
   /** The broadcasts that result from a message and get no response, such as that of a decision. */
   readonly announcements: readonly string[]
+  /** The kinds of step of the glue nodes that may crash, but that other strategies would seldom hit. */
+  readonly glueSteps: readonly StepKind[]
 }
 
+type ProfileOptions = Pick<SimulationOptions, 'vitals'> & { readonly until: Micros }
+
 export const profileSeed = 'traffic profile'
+
+/** One workload may be empty, or lack a kind of operation. */
+const glueProfileRuns = 4
 
 /** Faults make a test's body wait, so it gets as much longer as `sim.endFaults` would make it. */
 const bodyExtension = seconds(2)
@@ -34,7 +44,7 @@ const bodyExtension = seconds(2)
 export function profileTraffic(
   scenario: Scenario,
   allowedFaults: AllowedFaults,
-  options: Pick<SimulationOptions, 'vitals'> & { readonly until: Micros },
+  options: ProfileOptions,
 ): TrafficProfile {
   let hasDatagrams = false
   let lastSentAt = 0
@@ -68,7 +78,31 @@ export function profileTraffic(
     settlesEarly: lastSentAt < (horizon === undefined ? options.until / 8 : horizon / 2),
     broadcasts: [...observer.broadcasts],
     announcements: observer.listAnnouncements(),
+    glueSteps: mayHaveGlue(scenario) ? profileGlue(scenario, allowedFaults, options) : [],
   }
+}
+
+/** Counts the steps of diluted glue in several runs, as a mean for one. */
+function profileGlue(
+  scenario: Scenario,
+  allowedFaults: AllowedFaults,
+  options: ProfileOptions,
+): StepKind[] {
+  const base = allowedFaults.createBasePlan(profileSeed)
+  const sent = Array.from({ length: glueProfileRuns }, (_, number) => {
+    const plan = redrawWorkload(scenario, base, `${profileSeed} ${number}`)
+    return simulate(
+      { ...scenario, holds: [] },
+      { ...options, plan, messages: 'trusted', recordSent: true },
+    ).sent!
+  }).flat()
+  const mayCrash = new Set(
+    allowedFaults.listTargets('crash').map((id) => scenario.nodes[id]!.definition.kind),
+  )
+  return findGlue(scenario, sent)
+    .filter(({ nodeKind, isDiluted }) => isDiluted && mayCrash.has(nodeKind))
+    .flatMap(listStepKinds)
+    .map((step) => ({ ...step, count: Math.ceil(step.count / glueProfileRuns) }))
 }
 
 /** Returns `undefined` unless the body of an inline test has ended the faults or the run. */
