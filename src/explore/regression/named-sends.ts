@@ -47,7 +47,8 @@ export function filterByFault<Send extends NamedSend>(
   )
 }
 
-function createLinkTest(
+/** Returns a test of whether a fault applies to the messages from one node to another. */
+export function createLinkTest(
   fault: Fault,
   nodes: readonly NodeId[],
 ): (from: NodeId, to: NodeId) => boolean {

@@ -7,9 +7,11 @@ import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { TimeCutter } from '../cuts/time-cutter.ts'
 import { keepLinkRules } from '../pins/pin-correction.ts'
+import { listFaultEntries } from '../replay/necessity.ts'
 import { addSteeringNote, readSteeringNote, type Steering } from '../steps/steering.ts'
 import { minimizeSteps } from '../steps/step-minimizer.ts'
 import { BestPlan, type ShrinkContext } from './best-plan.ts'
+import { CalmSearch, isAimedRun } from './calm-search.ts'
 import { ControlCheck } from './control-check.ts'
 import { measurePlan, type PlanSize } from './plan-size.ts'
 import type { RunCache } from './run-cache.ts'
@@ -77,11 +79,14 @@ export class ShrinkSession {
   isDone = false
   /** Identifies the failure that every candidate must reproduce. */
   readonly identity: string
+  /** Whether the original plan is that of an aimed run, which has a calm network already. */
+  readonly isAimed: boolean
   private readonly declared: Scenario
   /** Removing the pins of a steered plan would only make its run longer again. */
   private readonly isAlreadyShrunk: boolean
   private steeringTrials = 0
   private cuttingTrials = 0
+  private calmTrials = 0
   private cutRandom: Random | undefined
   private readonly violation: Violation
   private readonly options: ShrinkOptions
@@ -143,6 +148,7 @@ export class ShrinkSession {
       onImproved: (better) => options.progress?.(this.measure(better), this.trialCount, better),
     }
     this.best = new BestPlan(this.context, () => true)
+    this.isAimed = isAimedRun(this.context, initialRun)
     this.isAlreadyShrunk =
       options.isShrunk || (readSteeringNote(initialRun) !== undefined && plan.steering!.isMinimal)
     this.isDone = this.isAlreadyShrunk
@@ -154,7 +160,12 @@ export class ShrinkSession {
   }
 
   get trialCount(): number {
-    return this.context.trials.count + this.steeringTrials + this.cuttingTrials
+    return this.context.trials.count + this.steeringTrials + this.cuttingTrials + this.calmTrials
+  }
+
+  /** Number of faults in the current plan, which include lost, late and duplicated messages. */
+  get faultCount(): number {
+    return listFaultEntries(this.context.scenario, this.best.plan).length
   }
 
   /** Number of faults, operations, and fixed message and timer delays in the current plan. */
@@ -212,9 +223,22 @@ export class ShrinkSession {
     )
   }
 
-  getResult(): Shrunk {
+  /**
+   * Returns a session for another plan with this failure, in which one of the current faults is
+   * aimed at a calm run; `null` if none is found.
+   */
+  restartCalmly(): ShrinkSession | null {
+    const { stop = () => false, mustNotLengthen } = this.options
+    if (this.isAlreadyShrunk || mustNotLengthen) return null
+    const search = new CalmSearch(this.declared, this.context, this.best, stop)
+    const plan = search.findFailure()
+    this.calmTrials += search.trialCount
+    return plan && new ShrinkSession(this.declared, plan, this.violation.property, this.options)
+  }
+
+  getResult({ steers = true } = {}): Shrunk {
     const { trials, original } = this.context
-    const plan = this.isAlreadyShrunk ? original.plan : this.finishPlan()
+    const plan = this.isAlreadyShrunk ? original.plan : this.finishPlan(steers)
     const run = this.createRunner(plan).record(plan)
     const steering = readSteeringNote(run)
     return {
@@ -231,9 +255,10 @@ export class ShrinkSession {
   }
 
   /** Minimizes the steps of the best plan's run. */
-  private finishPlan(): Plan {
+  private finishPlan(steers: boolean): Plan {
     this.best.dropRedundantEndTime()
     this.best.dropOverriddenPins()
+    if (!steers) return this.best.plan
     const { trials } = this.context
     const { stop = () => false, stopSteering = stop, vitals } = this.options
     const { fraction, min } = steeringBudget

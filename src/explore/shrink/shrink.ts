@@ -62,6 +62,18 @@ function shrinkFully(
   }
   const primary = createSession(plan)
   if (options.isShrunk) return primary.getResult()
+  const countTrials = () => sumBy(sessions, ({ trialCount }) => trialCount)
+  const calm = findCalmSession(primary)
+  if (calm !== null) {
+    if (calm !== primary) sessions.push(calm)
+    calm.resume(calmRoundBudget)
+    if (calm.faultCount <= fewFaultsMax) {
+      calm.resume()
+      // Cuts and steering would take most of the time, and add faults only to hide the groups' steps.
+      const shrunk = calm.getResult({ steers: false })
+      return { ...shrunk, from: plan, before: primary.originalSize, trials: countTrials() }
+    }
+  }
   primary.resume(firstRoundBudget)
 
   const shrinkUncut = () => {
@@ -100,9 +112,20 @@ function shrinkFully(
     shrinkFirstWay({ ...events, afterCut }, shrinkUncut, shrinkCut),
     measure,
   )
-  return { ...shrunk, trials: sumBy(sessions, ({ trialCount }) => trialCount) }
+  return { ...shrunk, trials: countTrials() }
 }
 
+/** Returns a session for an aimed run with this failure, if the run is large and removals stall. */
+function findCalmSession(primary: ShrinkSession): ShrinkSession | null {
+  const isLarge = () => primary.events.current > largeRunEvents
+  // Its crashes fit only its own random delays, so it starts again with a constant latency.
+  if (primary.isAimed && isLarge()) return primary.restartCalmly() ?? primary
+  primary.resume(firstRoundBudget)
+  return isLarge() && primary.faultCount > fewFaultsMax ? primary.restartCalmly() : null
+}
+
+/** Shrinking has stalled if a large run keeps more faults than this after the first round. */
+const fewFaultsMax = 4
 /** Periods are cut only out of a run with more events than this. */
 const largeRunEvents = 250
 /** How often cutting alternates with the other passes. */
@@ -180,6 +203,8 @@ const shortPlanLength = 3
 
 /** Each plan's shrinking budget in the first round, in events. */
 const firstRoundBudget = 200_000
+/** A calm plan that has many faults after this much work leaves the rest to the original. */
+const calmRoundBudget = 4 * firstRoundBudget
 
 /** Successive halving: each round doubles the budget and drops the worse half of the sessions. */
 function selectBest(sessions: readonly ShrinkSession[]): ShrinkSession {
