@@ -65,7 +65,7 @@ export class AssertionOwner {
     const isOfFile = testPath === this.testPath
     if (testTitle !== undefined && testTitle === this.title) {
       if (isOfFile) return assertion.number === this.number || isAlike() ? 'own' : 'other'
-      if (isAlike()) return 'heir'
+      if (isAlike()) return hasMoved ? 'own' : 'heir'
       return hasMoved ? unlike : 'other'
     }
     const isDeclared = this.title !== undefined && this.titles.includes(testTitle!)
