@@ -22,6 +22,7 @@ import {
 import failures from './failures/hash-ring.json' with { type: 'json' }
 
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5'] as const
+const replicas = 3
 const keys = ['apple', 'banana', 'cherry', 'date', 'elder', 'fig', 'grape']
 
 export default scenario({ bug: 'none' }, ({ bug }) => {
@@ -45,7 +46,9 @@ export default scenario({ bug: 'none' }, ({ bug }) => {
 })
 
 type States = Record<(typeof servers)[number], StoreNode> &
-  Record<'alice' | 'bob', { over: number }> & { members: { view: View } }
+  Record<'alice' | 'bob', { over: number }> & {
+    members: { view: View; queue: Change[]; sequences: { admin?: number } }
+  }
 
 const request = (node: string, operation: object) =>
   ({ type: 'request', node, operation: { after: 0, ...operation } }) as const
@@ -66,6 +69,18 @@ const hasMembers =
     n1.view?.members.length === count
 const isSettled = (states: States) => servers.slice(0, 3).every((id) => states[id].view?.complete)
 
+type Change = { join?: { id: string }; leave?: string }
+
+/** The members once the service has applied the changes that are queued, or yet to reach it. */
+function listMembers({ members: service }: States, requested: readonly Change[]): string[] {
+  const changes = requested.filter(({ join, leave }) => join ?? leave)
+  let members = service.view.members.map(({ id }) => id)
+  for (const { join, leave } of [...service.queue, ...changes.slice(service.sequences.admin ?? 0)])
+    if (join && !members.includes(join.id)) members = [...members, join.id]
+    else if (members.length > replicas) members = members.filter((id) => id !== leave)
+  return members
+}
+
 /** In the first round trip, each node starts, says hello and receives the first view. */
 function isStartUp({ at, kind, detail }: TraceEvent): boolean {
   if (at > ms(20)) return false
@@ -81,8 +96,12 @@ export const lecture = {
   bugs: consistentHashingBugs,
   failures,
   isStartUp,
-  offers(states: States, count: number) {
-    const members = states.members.view.members.map(({ id }) => id)
+  offers(states: States, count: number, requests: readonly { operation: Change }[]) {
+    const members = listMembers(
+      states,
+      requests.map(({ operation }) => operation),
+    )
+    const refusal = `No more nodes can leave: each key needs ${replicas} replicas.`
     const next = keys.find((key) => servers.every((id) => !(key in states[id].cells)))
     return [
       ...(next ? [{ label: `alice writes ${next}`, action: write('alice', next, count) }] : []),
@@ -90,7 +109,11 @@ export const lecture = {
       ...['alice', 'bob'].map((id) => ({ label: `${id} reads apple`, action: read(id, 'apple') })),
       ...['n2', 'n3', 'n5'].map((id) =>
         members.includes(id)
-          ? { label: `${id} leaves`, action: leave(id) }
+          ? {
+              label: `${id} leaves`,
+              action: leave(id),
+              ...(members.length <= replicas && { refusal }),
+            }
           : { label: `${id} joins`, action: join(id) },
       ),
     ]

@@ -1,6 +1,7 @@
 import {
   cluster,
   crash,
+  defineVariant,
   heal,
   isolate,
   keyValueModel,
@@ -13,18 +14,40 @@ import {
   seconds,
   uniform,
 } from 'lightcone'
-import { type RaftServer, raft, raftAdministrator, raftBugs, raftSafety } from 'lightcone/raft'
+import {
+  type RaftAdministrator,
+  type RaftServer,
+  raft,
+  raftAdministrator,
+  raftBugs,
+  raftSafety,
+} from 'lightcone/raft'
 import failures from './failures/raft.json' with { type: 'json' }
 
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5'] as const
 
-export default scenario({ bug: 'none' }, ({ bug }) => ({
+/**
+ * A removed server gets no more heartbeats, so it starts one election after another. As in §6, the
+ * others ignore it while they have a leader. Unlike `checkQuorum`, this leaves the elections of
+ * members as in Figure 2.
+ */
+const raftWithRemovals = defineVariant(raft, {
+  on: {
+    requestVote(server, _message, ctx, next) {
+      const { role } = server
+      const hasLeader = role.type === 'leader' || (role.type === 'follower' && role.leader !== null)
+      if (!hasLeader || listVoters(server).includes(ctx.from)) next()
+    },
+  },
+})
+
+export default scenario({ bug: 'none', ignoresRemoved: false }, ({ bug, ignoresRemoved }) => ({
   title: 'Raft: five servers keep one log',
   nodes: {
     // Raft as in the paper's Figure 2, with one entry in each message.
     ...cluster(
       5,
-      raft({
+      (ignoresRemoved ? raftWithRemovals : raft)({
         preVote: false,
         checkQuorum: false,
         batch: 1,
@@ -42,7 +65,7 @@ export default scenario({ bug: 'none' }, ({ bug }) => ({
 }))
 
 type States = Record<(typeof servers)[number], RaftServer> &
-  Record<'alice' | 'bob', { over: number }>
+  Record<'alice' | 'bob', { over: number }> & { admin: RaftAdministrator }
 
 const request = (node: string, input: object) =>
   ({ type: 'request', node, operation: { after: 0, input } }) as const
@@ -55,14 +78,20 @@ const leads = (node: (typeof servers)[number]) => (states: States) =>
 /** Cutting a server off first also drops what it has just sent. */
 const fail = (node: string) => [isolate(node), crash(node), heal()]
 
-/** The voters according to the server with the longest committed log. */
-function getVoters(states: States): readonly string[] {
-  const [{ log, snapshot }] = servers
-    .map((id) => states[id])
-    .sort((a, b) => b.commitIndex - a.commitIndex) as [RaftServer]
+/** The voters of a server's latest configuration. */
+function listVoters({ log, snapshot }: RaftServer): readonly string[] {
   const entry = log.findLast((entry) => entry.type === 'configuration')
   return (entry ?? snapshot).configuration.voters
 }
+
+/** The voters according to the server with the longest committed log. */
+function getVoters(states: States): readonly string[] {
+  return listVoters(
+    servers.map((id) => states[id]).sort((a, b) => b.commitIndex - a.commitIndex)[0]!,
+  )
+}
+
+const isChanging = ({ admin }: States) => admin.fulfilled + admin.refused < admin.planned
 
 export const lecture = {
   name: 'Raft',
@@ -70,14 +99,21 @@ export const lecture = {
     'The servers elect a leader for a numbered term. The leader appends each request to its log and copies it to the others; an entry is committed once a majority has it. A follower that hears nothing until its timer (the arc) runs out starts an election. Colours are terms. Crash the leader, or cut it off, and see what survives.',
   bugs: raftBugs,
   failures,
+  parameters: { ignoresRemoved: true },
   offers(states: States, count: number) {
     const voters = getVoters(states)
-    const changeMembers = (members: readonly string[]) =>
-      ({
+    const changeMembers = (verb: string, id: string, members: readonly string[]) => ({
+      label: `${verb} ${id}`,
+      action: {
         type: 'request',
         node: 'admin',
         operation: { at: 0, request: { type: 'changeMembership', members } },
-      }) as const
+        label: `admin asks to ${verb.toLowerCase()} ${id}`,
+      } as const,
+      ...(isChanging(states) && {
+        refusal: 'admin still waits for an answer to its last request.',
+      }),
+    })
     return [
       ...['alice', 'bob'].flatMap((client) => [
         { label: `${client} writes`, action: write(client, count) },
@@ -86,15 +122,36 @@ export const lecture = {
       ...servers
         .filter((id) => !voters.includes(id))
         .slice(0, 1)
-        .map((id) => ({ label: `Add ${id}`, action: changeMembers([...voters, id]) })),
+        .map((id) => changeMembers('Add', id, [...voters, id])),
       ...voters
         .toSorted()
         .slice(1)
         .slice(-1)
-        .map((id) => ({
-          label: `Remove ${id}`,
-          action: changeMembers(voters.filter((other) => other !== id)),
-        })),
+        .map((id) =>
+          changeMembers(
+            'Remove',
+            id,
+            voters.filter((other) => other !== id),
+          ),
+        ),
+    ]
+  },
+  remarks(states: States) {
+    const { refused } = states.admin
+    const voters = getVoters(states)
+    return [
+      ...(isChanging(states) ? ['admin → no answer yet'] : []),
+      ...(refused > 0
+        ? [
+            `The leader has refused ${refused} of admin's changes, as it does if a server that the change needs does not respond.`,
+          ]
+        : []),
+      ...servers
+        .filter((id) => !voters.includes(id) && states[id].role.type === 'candidate')
+        .map(
+          (id) =>
+            `${id} does not know that it was removed. Servers that have a leader ignore its elections.`,
+        ),
     ]
   },
   stories: [

@@ -80,11 +80,14 @@ function addFaultsAndRequests(playable: PlayableScenario, scenario: Scenario): S
   const { states } = playable.start({ seed: '1' }).run.simulation
   const drawRequests = (node: string, random: Random) =>
     Array.from({ length: requestsPerClient }).flatMap(() => {
-      const operations = playable.lecture!.offers!(states as never, random.int(1, 99)).flatMap(
-        ({ action }) =>
-          action.type === 'request' && action.node === node && 'after' in action.operation
-            ? [action.operation]
-            : [],
+      const operations = playable.lecture!.offers!(
+        states as never,
+        random.int(1, 99),
+        [] as never,
+      ).flatMap(({ action }) =>
+        action.type === 'request' && action.node === node && 'after' in action.operation
+          ? [action.operation]
+          : [],
       )
       return operations.length > 0
         ? { ...random.pick(operations), after: ms(random.int(0, 100)) }

@@ -21,6 +21,8 @@ interface Request {
   readonly type: 'request'
   readonly node: NodeId
   readonly operation: Readonly<Record<string, unknown>>
+  /** Its text in the list of actions. By default, the operation is quoted. */
+  readonly label?: string
 }
 
 /** Applies to the messages in flight that match all of the given fields. */
@@ -48,7 +50,7 @@ export interface Edit {
   readonly faults?: readonly Fault[]
   readonly timer?: TimerPin
   readonly pin?: Pin
-  readonly request?: Omit<Request, 'type'>
+  readonly request?: Pick<Request, 'node' | 'operation'>
 }
 
 export function applyEdit(plan: Plan, { at, faults = [], timer, pin, request }: Edit): Plan {
@@ -136,9 +138,11 @@ function matches(action: MessageAction, { sent, copy, status }: LiveFlight): boo
   return status === 'flying' && isSameMessage && (action.copy ?? copy) === copy
 }
 
-function createRequest({ node, operation }: Request, at: Micros, rerun: (edit: Edit) => LiveRun) {
+function createRequest(request: Request, at: Micros, rerun: (edit: Edit) => LiveRun) {
+  const { node, operation } = request
   const { after: _after, at: _at, ...fields } = operation
-  const label = `${node} requests ${shortJson(fields.input ?? fields.request ?? fields, 60)}`
+  const label =
+    request.label ?? `${node} requests ${shortJson(fields.input ?? fields.request ?? fields, 60)}`
   const create = (timing: object): Edit => ({
     at,
     label,

@@ -6,7 +6,10 @@
 import type { Property } from '../../simulator/checkers/property.ts'
 import type { States } from '../../simulator/faults/fault.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
-import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
+import {
+  noCrash,
+  type PropertyReport,
+} from '../../simulator/simulation/properties/property-checker.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import { type Plan, planFormat } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -27,6 +30,12 @@ const endless: Micros = 1e15
 /** A history check reruns the plan. Beyond this many events, it waits for the run to grow by 5%. */
 const promptCheckEventsMax = 20_000
 
+function listExercised(reports: readonly PropertyReport[]): string[] {
+  return reports.flatMap(({ name, exercised, isOverBudget }) =>
+    exercised > 0 && !isOverBudget ? name : [],
+  )
+}
+
 export class PlaySession {
   edits: readonly Edit[]
   /** The latest time that the current edits have been run to. */
@@ -35,6 +44,7 @@ export class PlaySession {
   script: readonly ScriptItem[] = []
   private appliedEdits = 0
   private historyViolations: readonly Violation[] = []
+  private exercisedByHistory: readonly string[] = []
   private lastCheck = { returns: 0, events: 0 }
   /** The properties that are checked. Liveness cannot be decided on a run without end. */
   readonly properties: Property[]
@@ -70,6 +80,18 @@ export class PlaySession {
     )
   }
 
+  /** The names of the properties that have been evaluated where they could have failed. */
+  listExercised(): string[] {
+    const { components, events } = this.run.simulation
+    const reports = components.checker.report(events).filter(({ type }) => type !== 'history')
+    return [...listExercised(reports), ...this.exercisedByHistory]
+  }
+
+  /** The requests of the actions up to now, in order. */
+  listRequests(): NonNullable<Edit['request']>[] {
+    return this.edits.slice(0, this.appliedEdits).flatMap(({ request }) => request ?? [])
+  }
+
   /** The plan that reproduces the run up to a time. */
   getPlan(until = this.now): Plan {
     return { ...this.edits.filter(({ at }) => at < until).reduce(applyEdit, this.base), until }
@@ -95,13 +117,20 @@ export class PlaySession {
     this.runTo(this.now + 1)
   }
 
-  /** Jumps to an earlier or later time, without stopping at violations. */
+  /**
+   * Jumps to an earlier or later time, without stopping at violations. The script waits for the time
+   * at which it was interrupted, because its earlier actions are edits, which happen again.
+   */
   seek(time: Micros): void {
+    const [next, ...rest] = this.script
+    if (typeof next === 'number') this.script = [Math.max(0, next + this.now - time), ...rest]
+    else if (next !== undefined && time < this.now) this.script = [this.now - time, ...this.script]
     const past = this.edits.filter(({ at }) => at < time)
     this.run = this.rerun(past, time)
     this.appliedEdits = past.length
     this.horizon = Math.max(this.horizon, time)
     this.historyViolations = this.historyViolations.filter(({ at }) => at <= time)
+    this.exercisedByHistory = []
     this.lastCheck = { returns: 0, events: 0 }
     this.checkHistory()
   }
@@ -175,7 +204,11 @@ export class PlaySession {
     )
     if (open.length === 0) return
     const checked = { ...this.scenario, violates: [...open, noCrash] }
-    const { violations } = simulate(checked, { plan: this.getPlan(), messages: 'trusted' })
+    const { violations, properties } = simulate(checked, {
+      plan: this.getPlan(),
+      messages: 'trusted',
+    })
+    this.exercisedByHistory = listExercised(properties)
     this.historyViolations = [
       ...this.historyViolations,
       ...violations.filter(({ property }) => !known.includes(property)),

@@ -1,3 +1,4 @@
+import type { Operation } from '../../simulator/checkers/history.ts'
 import { serialize } from '../../simulator/data/serialize.ts'
 import { Random } from '../../simulator/kernel/random.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
@@ -24,7 +25,11 @@ import type { BugFailure, Story } from './story.ts'
 export interface Offer {
   readonly label: string
   readonly action: Action
+  /** Why the action would have no effect now. The button then only says so. */
+  readonly refusal?: string
 }
+
+type ListedOperation = Pick<Operation, 'process' | 'input' | 'returned'> & Partial<Operation>
 
 /** What a scenario's file exports as `lecture`. Its parameter `bug` plants a bug. */
 interface Lecture {
@@ -37,8 +42,14 @@ interface Lecture {
   readonly isStartUp?: (event: TraceEvent) => boolean
   /** The parameters of new sessions. A link holds its own, so older links keep their runs. */
   readonly parameters?: Parameters
-  /** The requests on offer. `count` numbers the user's requests, to make written values unique. */
-  offers?(states: never, count: number): readonly Offer[]
+  /**
+   * The requests on offer.
+   * @param count Numbers the user's requests, to make written values unique.
+   * @param requests Those so far, some of which may not have taken effect yet.
+   */
+  offers?(states: never, count: number, requests: never): readonly Offer[]
+  /** Sentences on what the picture does not explain, such as a refused request. */
+  remarks?(states: never): readonly string[]
   readonly stories: readonly Story[]
 }
 
@@ -117,11 +128,36 @@ export class PlayableScenario {
     const { states, nodes } = session.run.simulation
     if (!this.lecture) return nodes.flatMap((node) => offerNextOperation(session, node))
     const count = session.edits.filter(({ request }) => request).length + 1
-    return (this.lecture.offers?.(states as never, count) ?? []).filter(
+    return (
+      this.lecture.offers?.(states as never, count, session.listRequests() as never) ?? []
+    ).filter(
       ({ action }) =>
         action.type !== 'fire' ||
         session.run.listTimers(action.node).some(({ timer }) => timer === action.timer),
     )
+  }
+
+  /** Lists the clients' operations, and last the requests that a client has yet to begin. */
+  listOperations(session: PlaySession): ListedOperation[] {
+    const { history, plan, scenario } = session.run.simulation
+    const requests = session.listRequests()
+    const waiting = requests.filter((request, index) => {
+      const { node, operation } = request
+      const begun = history.filter(({ process }) => process.split('#')[0] === node).length
+      // The user's own client may record no operations.
+      if (!('input' in operation) || (begun === 0 && scenario.nodes[node]!.definition.isUserKind))
+        return false
+      const remaining = requests.slice(index).filter((other) => other.node === node).length
+      return plan.operations[node]!.length - remaining >= begun
+    })
+    return [
+      ...history,
+      ...waiting.map(({ node, operation }) => ({
+        process: node,
+        input: operation.input,
+        returned: null,
+      })),
+    ]
   }
 
   createRecord(plan: Plan, property: string): FailureRecord {

@@ -16,8 +16,8 @@ export function OfferButtons({
   playground: LiveStage
   offers: readonly Offer[]
 }): JSX.Element[] {
-  return offers.map(({ label, action }) => (
-    <Button key={label} onClick={() => playground.perform(action)}>
+  return offers.map(({ label, action, refusal }) => (
+    <Button key={label} onClick={() => playground.perform(action, refusal)}>
       {label}
     </Button>
   ))

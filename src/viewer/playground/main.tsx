@@ -4,6 +4,7 @@ import { Button } from '../controls/button.tsx'
 import { keepFocus } from '../controls/focus-keeper.ts'
 import { Page } from '../page.tsx'
 import { ActionMenu } from './action-menu.tsx'
+import { syncAddress } from './address.ts'
 import { Clock, Header, handleKey, Requests } from './controls.tsx'
 import { LiveCluster } from './live-cluster.tsx'
 import { Playground } from './playground.ts'
@@ -21,10 +22,9 @@ const root = document.getElementById('page')!
 keepFocus(root)
 try {
   const playground = new Playground(globalThis.lightconePlayable)
-  playground.openLink()
+  syncAddress(playground)
   render(<PlaygroundPage playground={playground} />, root)
   addEventListener('keydown', (event) => handleKey(playground, event))
-  addEventListener('hashchange', () => playground.openLink())
   addEventListener(
     'pointerdown',
     ({ target }) => {
@@ -61,12 +61,7 @@ function PlaygroundPage({ playground }: { playground: Playground }) {
   if (viewer !== null)
     return (
       <>
-        <Button
-          class="play-return"
-          onClick={() => {
-            playground.viewer.value = null
-          }}
-        >
+        <Button class="play-return" onClick={() => history.back()}>
           ← Back to the cluster
         </Button>
         <Page viewer={viewer} ownsUrl={false} />

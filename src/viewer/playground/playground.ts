@@ -9,6 +9,7 @@ import {
   type StoryProgress,
 } from '../../explore/recording/playground-link.ts'
 import type { Story } from '../../explore/recording/story.ts'
+import { equal } from '../../simulator/data/equal.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import { getMenuAnchor, type MenuAnchor } from '../controls/menu-anchor.ts'
@@ -33,6 +34,13 @@ const [flightMs, idleMsMax] = [900, 6000]
 const skipMs = 400
 const shrinkMsMax = 4000
 
+/** By the type of an action on links: what to say if it leaves them as they were. */
+const unchangedLinkRemarks: Partial<Record<Action['type'], string>> = {
+  heal: 'No link was cut.',
+  partition: 'Those links were cut already.',
+  split: 'The network was split like this already.',
+}
+
 /** The playground's state, as signals around a mutable session. */
 export class Playground {
   readonly playable: PlayableScenario
@@ -45,7 +53,18 @@ export class Playground {
   readonly drawing = computed(() => findDrawing(this.nodes.value))
   readonly isPlaying = signal(true)
   readonly speed = signal(1)
-  readonly story = signal<StoryPosition | null>(null)
+  /** The step whose script is played, with the time at which each step up to it began. */
+  private readonly progress = signal<
+    (StoryPosition & { readonly starts: readonly Micros[] }) | null
+  >(null)
+  private readonly shownStep = computed(
+    () => this.progress.value?.starts.findLastIndex((start) => start <= this.now.value) ?? 0,
+  )
+  /** The step that the current time belongs to. After a rewind, that may be an earlier one. */
+  readonly story = computed(
+    (): StoryPosition | null =>
+      this.progress.value && { story: this.progress.value.story, step: this.shownStep.value },
+  )
   readonly isStepDone = signal(true)
   /** The violation that stopped the clock. */
   readonly violation = signal<Violation | null>(null)
@@ -91,10 +110,34 @@ export class Playground {
     this.menu.value = { target, ...getMenuAnchor(event) }
   }
 
-  perform(action: Action): void {
+  /** @param refusal Why the action would have no effect, which is then only shown. */
+  perform(action: Action, refusal?: string): void {
     this.menu.value = null
-    this.update(() => this.session.perform(action))
-    history.replaceState(null, '', this.getLink())
+    if (refusal !== undefined) {
+      this.notice.value = { text: refusal }
+      return
+    }
+    const { session } = this
+    this.update(() => {
+      const { edits, now } = session
+      const cuts = session.run.listCutLinks()
+      session.perform(action)
+      const remark = unchangedLinkRemarks[action.type]
+      if (remark && equal(cuts, session.run.listCutLinks())) this.notice.value = { text: remark }
+      // The captions of a story that only narrates a plan do not depend on any edits.
+      if (
+        !this.progress.value ||
+        this.progress.value.story.plan ||
+        !edits.some(({ at }) => at >= now)
+      )
+        return
+      this.progress.value = null
+      session.script = []
+      this.notice.value = {
+        text: 'The story has ended, because your action has replaced the later ones.',
+      }
+    })
+    this.writeAddress()
   }
 
   togglePlaying(): void {
@@ -108,12 +151,13 @@ export class Playground {
     this.update(() => this.session.step())
   }
 
-  /** Jumps to a time, or else to the previous event. A story's remaining script is abandoned. */
+  /** Jumps to a time, or else to the previous event. A story goes on from there. */
   rewind(time?: Micros): void {
     this.isPlaying.value = false
     this.violation.value = null
     this.update(() => {
-      this.session.script = []
+      // A step that is done ends at the same time again.
+      if (this.story.value && this.session.script.length === 0) this.session.script = [0]
       if (time === undefined) this.session.stepBack()
       else this.session.seek(time)
     })
@@ -126,13 +170,8 @@ export class Playground {
   restart(choices: Setup, position: StoryPosition | null): void {
     this.update(() => {
       const newSetup = this.completeSetup(choices, position?.story)
-      const started = this.playable.start(newSetup)
-      const steps = position?.story.steps ?? []
-      for (const { script } of steps.slice(0, position?.step)) {
-        started.script = script
-        while (started.script.length > 0) this.skipScript(started)
-      }
-      started.script = steps[position?.step ?? 0]?.script ?? []
+      const { session: started, starts } = this.playEarlierSteps(newSetup, position)
+      started.script = position?.story.steps[position.step]?.script ?? []
       this.session = started
       this.setup.value = newSetup
       this.violation.value = null
@@ -140,8 +179,8 @@ export class Playground {
       this.isPlaying.value = true
       // On a phone, the button that starts a story is below the picture.
       if (position?.step === 0) scrollTo(0, 0)
-      this.story.value = position
-      history.replaceState(null, '', location.href.replace(/#.*/, ''))
+      this.progress.value = position && { ...position, starts }
+      this.writeAddress()
     })
   }
 
@@ -157,11 +196,16 @@ export class Playground {
     const position = this.story.value
     if (position === null) return
     this.violation.value = null
-    this.isPlaying.value = this.session.script.length === 0
-    if (this.session.script.length > 0) this.update(() => this.skipScript(this.session))
+    const isUnfinished =
+      position.step === this.progress.value!.step && this.session.script.length > 0
+    this.isPlaying.value = !isUnfinished
+    if (isUnfinished) this.update(() => this.skipScript(this.session))
     else if (position.step + 1 < position.story.steps.length)
       this.restart(this.setup.value, { ...position, step: position.step + 1 })
-    else this.story.value = null
+    else {
+      this.progress.value = null
+      this.writeAddress()
+    }
   }
 
   rewindStory(): void {
@@ -177,12 +221,18 @@ export class Playground {
       const plan = this.session.getPlan(violation?.at)
       const stop = () => performance.now() > deadline
       const trace = this.playable.createTrace(this.session, plan, violation?.property ?? null, stop)
+      this.writeAddress()
       this.viewer.value = new Viewer(trace)
     })
   }
 
+  /** Lets a reload show the current moment. */
+  writeAddress(): void {
+    history.replaceState(null, '', this.getLink())
+  }
+
   getLink(): string {
-    const position = this.story.value
+    const position = this.progress.value
     const fragment = encodeLink({
       setup: this.setup.value,
       edits: this.session.edits,
@@ -201,7 +251,7 @@ export class Playground {
       opened.seek(time)
       this.session = opened
       this.setup.value = sharedSetup
-      this.story.value = null
+      this.progress.value = null
       if (story) this.resumeStory(story)
       this.menu.value = null
       this.isPlaying.value = false
@@ -225,9 +275,23 @@ export class Playground {
     const story = this.playable.findStory(title, this.setup.value)
     const script = story?.steps[step]?.script
     if (!story || !script) return
-    const rest = script.slice(script.length - itemsLeft)
-    this.session.script = waitLeft === undefined ? rest : [waitLeft, ...rest.slice(1)]
-    this.story.value = { story, step }
+    // The wait may be that of a rewind, which precedes the story's own items.
+    const waits = waitLeft === undefined ? [] : [waitLeft]
+    this.session.script = [...waits, ...script.slice(script.length - itemsLeft + waits.length)]
+    const { starts } = this.playEarlierSteps(this.setup.value, { story, step })
+    this.progress.value = { story, step, starts }
+  }
+
+  /** Runs a story up to a step. Also returns the time at which each step up to that one begins. */
+  private playEarlierSteps(setup: Setup, position: StoryPosition | null) {
+    const session = this.playable.start(setup)
+    const starts = [session.now]
+    for (const { script } of position?.story.steps.slice(0, position.step) ?? []) {
+      session.script = script
+      while (session.script.length > 0) this.skipScript(session)
+      starts.push(session.now)
+    }
+    return { session, starts }
   }
 
   /** Replaces the plan and parameters of an earlier story or link. */
@@ -242,7 +306,9 @@ export class Playground {
 
   /** Runs to the script's end or a violation. A bug or an action can make a goal unreachable. */
   private skipScript(session: PlaySession): void {
-    if (session.advance(session.now + 200 * this.latency)) session.script = []
+    const [next] = session.script
+    const wait = typeof next === 'number' ? next : 0
+    if (session.advance(session.now + wait + 200 * this.latency)) session.script = []
   }
 
   /** Lets the browser paint `text` before a change that may take seconds. */

@@ -30,7 +30,9 @@ export function SidePanel({ playground }: Props): JSX.Element {
   const violation = playground.violation.value
   const views = listViews(playground.drawing.value)
   const { properties, violations, edits, now } = session
-  const { history } = session.run.simulation
+  const operations = playable.listOperations(session).slice(-listedMax)
+  const exercised = session.listExercised()
+  const remarks = playable.lecture?.remarks?.(session.run.simulation.states as never) ?? []
   return (
     <aside class={`play-side ${playable.lecture ? 'lecture' : ''}`}>
       <BugCard playground={playground} />
@@ -38,8 +40,8 @@ export function SidePanel({ playground }: Props): JSX.Element {
       {violation && <ViolationCard playground={playground} violation={violation} />}
       <ProtocolPanels nodes={playground.nodes.value} views={views} format={formatField} />
       <ul aria-label="Requests">
-        {history.slice(-listedMax).map(({ process, input, outcome, output, returned, invoked }) => (
-          <li key={invoked}>
+        {operations.map(({ process, input, outcome, output, returned }, index) => (
+          <li key={index}>
             <b>{process}</b>{' '}
             {(isObject(input) ? Object.values(input) : [input ?? ''])
               .map((part) => (typeof part === 'string' ? part : shortJson(part, 30)))
@@ -49,6 +51,9 @@ export function SidePanel({ playground }: Props): JSX.Element {
               ? 'no answer yet'
               : `${outcome} ${output == null ? '' : shortJson(output, 40)}`}
           </li>
+        ))}
+        {remarks.map((remark) => (
+          <li key={remark}>{remark}</li>
         ))}
       </ul>
       <p class="play-properties">
@@ -65,7 +70,11 @@ export function SidePanel({ playground }: Props): JSX.Element {
               ✗ {formatProperty(name)}
             </Button>
           ) : (
-            <span key={name}>✓ {formatProperty(name)}</span>
+            <span key={name}>
+              {exercised.includes(name)
+                ? `✓ ${formatProperty(name)}`
+                : `– ${formatProperty(name)} (not exercised yet)`}
+            </span>
           )
         })}
       </p>
