@@ -1,6 +1,7 @@
 /** `measure.ts <case>`: measures one case at both lengths, and prints the two samples as JSON. */
 import { Simulation } from 'lightcone'
 import { growthCases } from './cases.ts'
+import { transferCases } from './transfers.ts'
 
 export interface Sample {
   readonly events: number
@@ -11,10 +12,12 @@ export interface Sample {
 }
 
 const createScenario = growthCases[process.argv[2]!]!
+/** A search for faults reads the protocol of each connection. */
+const recordCalls = process.argv[2]! in transferCases
 const shortRunCount = 5
 
 function simulateAt(scale: number): Simulation {
-  const simulation = new Simulation(createScenario(scale), { seed: 1 })
+  const simulation = new Simulation(createScenario(scale), { seed: 1, recordCalls })
   const { verdict, violations } = simulation.run()
   if (verdict !== 'passed') throw new Error(`${verdict}: ${violations[0]?.message}`)
   return simulation

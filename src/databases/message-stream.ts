@@ -4,6 +4,7 @@
 import { readSync, writeSync } from 'node:fs'
 import { Socket } from 'node:net'
 import { internalSockets } from '../inline/real-sockets/real-connection.ts'
+import { type Measure, MessageBuffer } from './message-buffer.ts'
 
 /** The options of `postgres` and `redis`, other than `setup`. */
 export interface ServerOptions {
@@ -31,19 +32,17 @@ const buffer = Buffer.allocUnsafe(65_536)
 export class MessageStream {
   private readonly socket: Socket & { _handle?: { fd: number; setBlocking(on: boolean): void } }
   private readonly readCounter: Int32Array
-  /** Returns the length of the first message in some bytes; 0 if it is incomplete. */
-  private readonly measure: (bytes: string) => number
-  private unread = ''
+  private readonly unread: MessageBuffer
   private unsent = ''
 
-  constructor(server: RunningServer, socketName: string, measure: (bytes: string) => number) {
+  constructor(server: RunningServer, socketName: string, measure: Measure) {
     this.socket = new Socket()
     internalSockets.add(this.socket)
     // A Unix socket connects at once. If that fails, so does the first transfer.
     this.socket.connect(`${server.folder}/${socketName}`).pause()
     this.socket.on('error', () => {})
     this.readCounter = server.readCounter
-    this.measure = measure
+    this.unread = new MessageBuffer(measure)
   }
 
   /** The bytes are sent by the next `read` or `poll`. */
@@ -52,17 +51,15 @@ export class MessageStream {
   }
 
   read(): string {
-    let length: number
-    while ((length = this.measure(this.unread)) === 0) this.requireOpen(this.transfer(true))
-    const message = this.unread.slice(0, length)
-    this.unread = this.unread.slice(length)
+    let message: string
+    while ((message = this.unread.take()) === '') this.requireOpen(this.transfer(true))
     return message
   }
 
   /** Returns whether a reply has begun to arrive. */
   poll(): boolean {
     this.requireOpen(this.transfer(false))
-    return this.unread !== ''
+    return !this.unread.isEmpty
   }
 
   /** Waits until the server has closed its end. */
@@ -94,7 +91,7 @@ export class MessageStream {
       if (chunk !== '')
         this.unsent = this.unsent.slice(attempt(() => writeSync(handle.fd, chunk, null, 'latin1')))
       const length = attempt(() => readSync(handle.fd, buffer))
-      this.unread += buffer.toString('latin1', 0, length ?? 0)
+      this.unread.append(buffer.toString('latin1', 0, length ?? 0))
       return length !== 0
     } catch {
       return false

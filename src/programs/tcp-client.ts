@@ -6,6 +6,7 @@ import type { AnyMessage, ProgramContext, Wait } from '../simulator/node/context
 import type { NodeInstance } from '../simulator/node/instance/node-instance.ts'
 import type { Packet } from '../simulator/node/packet.ts'
 import * as is from '../simulator/options/checks.ts'
+import { UnreadBytes } from '../simulator/trace/wire/unread-bytes.ts'
 import { toHeaders } from './http/header-fields.ts'
 import { HttpParser, type MessageHead } from './http/parser.ts'
 import { isLocalhost, removeBrackets, resolveHostname } from './sockets/addresses.ts'
@@ -40,7 +41,7 @@ const connectionsByNode = new WeakMap<object, Map<string, ClientConnection>>()
 class ClientConnection implements Line {
   isOpen = true
   isAccepted = false
-  private buffered = ''
+  private readonly unread = new UnreadBytes()
   private unacknowledgedBytes = 0
   private readonly ctx: ProgramContext<Packet>
   private readonly connection: string
@@ -64,15 +65,20 @@ class ClientConnection implements Line {
   }
 
   *read(timeout: Micros): Wait<Buffer | null> {
-    return (yield* this.waitUntil(() => this.buffered !== '', timeout))
-      ? this.take(this.buffered.length, 0)
-      : null
+    const { unread } = this
+    const hasBytes = yield* this.waitUntil(() => unread.length > 0, timeout)
+    return hasBytes ? Buffer.from(unread.take(unread.length), 'latin1') : null
   }
 
   *readUntil(mark: string, timeout: Micros): Wait<string | null> {
-    const bytes = toLatin1(mark)
-    const found = yield* this.waitUntil(() => this.buffered.includes(bytes), timeout)
-    return found ? this.take(this.buffered.indexOf(bytes), bytes.length).toString() : null
+    const { unread } = this
+    const delimiter = toLatin1(mark)
+    unread.waitFor(0)
+    if (!unread.peek()!.includes(delimiter)) unread.waitFor(delimiter)
+    if (!(yield* this.waitUntil(() => unread.peek() !== null, timeout))) return null
+    const bytes = unread.take(unread.peek()!.indexOf(delimiter))
+    unread.take(delimiter.length)
+    return Buffer.from(bytes, 'latin1').toString()
   }
 
   close(): void {
@@ -94,19 +100,12 @@ class ClientConnection implements Line {
     return true
   }
 
-  /** Removes and returns `length` buffered bytes, and discards the next `skipped`. */
-  private take(length: number, skipped: number): Buffer {
-    const bytes = Buffer.from(this.buffered.slice(0, length), 'latin1')
-    this.buffered = this.buffered.slice(length + skipped)
-    return bytes
-  }
-
   private handlePacket(packet: Packet): void {
     if (packet.type === 'ACCEPT') this.isAccepted = true
     if (packet.type === 'FIN' || packet.type === 'RST' || packet.type === 'disconnected')
       this.isOpen = false
     if (packet.type !== 'DATA') return
-    this.buffered += packet.bytes
+    this.unread.append(packet.bytes)
     this.unacknowledgedBytes += packet.bytes.length
     if (this.unacknowledgedBytes < segmentSize) return
     this.ctx.send(this.connection, { type: 'WINDOW', read: this.unacknowledgedBytes })

@@ -11,6 +11,7 @@ import {
   QueryError,
   type ServerType,
 } from '../driver.ts'
+import { measureBy } from '../message-buffer.ts'
 import { MessageStream, type RunningServer } from '../message-stream.ts'
 import { createCatalogSql, quote } from './catalog.ts'
 import { createIdViewsSql, virtualXidStart } from './ids.ts'
@@ -96,7 +97,7 @@ function createDriver(server: RunningServer, host: DriverHost): Driver {
   function connect(parameters: Record<string, string>) {
     const body = Object.entries({ user: 'postgres', ...parameters }).flat()
     for (;;) {
-      const stream = new MessageStream(server, postgresType.socketName, measureMessage)
+      const stream = new MessageStream(server, postgresType.socketName, measureBy(measureMessage))
       stream.write(frame('', `${protocolVersion}${body.join('\0')}\0\0`))
       const greeting = readUntilReady(stream)
       if (readField(greeting[0]!, 'C') !== cannotConnectNow) return { stream, greeting }

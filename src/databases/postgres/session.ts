@@ -1,3 +1,5 @@
+import { measureMessage, measureStartup } from '../../simulator/trace/wire/postgres.ts'
+import { MessageBuffer, measureBy } from '../message-buffer.ts'
 import type { MessageStream } from '../message-stream.ts'
 import type { Batch, Statement } from './batch.ts'
 
@@ -12,7 +14,9 @@ export class Session {
   /** What the client sees in place of `pid`. */
   number = 0
   /** The start of an incomplete message, and its position in all that the client has sent. */
-  unread = ''
+  readonly unread = new MessageBuffer(
+    measureBy((bytes) => (this.stream === null ? measureStartup(bytes) : measureMessage(bytes))),
+  )
   offset = 0
   readonly inbox: { readonly message: string; readonly offset: number }[] = []
   readonly statements = new Map<string, Statement>()

@@ -7,7 +7,7 @@ import { writeFileSync } from 'node:fs'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { ms } from '../../simulator/kernel/time.ts'
 import type { DatabaseFaultKind } from '../../simulator/node/runtime-fault-kinds.ts'
-import { headerLength, measureMessage } from '../../simulator/trace/wire/postgres.ts'
+import { headerLength } from '../../simulator/trace/wire/postgres.ts'
 import { type Activity, type DriverHost, isDemoted, refuse } from '../driver.ts'
 import type { MessageStream } from '../message-stream.ts'
 import { Batch, refuseComputedTimeout } from './batch.ts'
@@ -114,16 +114,14 @@ export class Sessions {
 
   receive(connection: string, bytes: string): void {
     const session = getOrCreate(this.sessions, connection, () => new Session(connection))
-    session.unread += bytes
+    session.unread.append(bytes)
     while (this.sessions.has(connection)) {
       const { unread, offset, stream } = session
-      // The first message has no type byte.
-      const length = stream === null ? measureMessage(` ${unread}`) - 1 : measureMessage(unread)
-      if (length <= 0) break
-      session.unread = unread.slice(length)
-      session.offset += length
-      if (stream === null) this.greet(session, unread.slice(0, length))
-      else session.inbox.push({ message: unread.slice(0, length), offset })
+      const message = unread.take()
+      if (message === '') break
+      session.offset += message.length
+      if (stream === null) this.greet(session, message)
+      else session.inbox.push({ message, offset })
     }
     this.settle()
   }

@@ -16,11 +16,12 @@ import {
   refuse,
   type ServerType,
 } from '../driver.ts'
+import { MessageBuffer } from '../message-buffer.ts'
 import { MessageStream, type RunningServer } from '../message-stream.ts'
 import { Commands, commandScript, findTimeout } from './commands.ts'
 import { rewriteReply, unblockedError, unknownCommand } from './fault-replies.ts'
 import { privateDatabase, sweepScript } from './prelude.ts'
-import { encodeCommand, encodeString, measure, parse, type RespValue } from './resp.ts'
+import { createMeasure, encodeCommand, encodeString, parse, type RespValue } from './resp.ts'
 import { normalizeSettings, sortCommands, sortList } from './sorted-replies.ts'
 import { stampScript } from './stream-claims.ts'
 
@@ -44,7 +45,7 @@ class Session {
   readonly stream: MessageStream
   readonly id: number
   /** What the client has sent after the commands that have run, and its position. */
-  unread = ''
+  readonly unread = new MessageBuffer(createMeasure())
   offset = 0
   database = '0'
   /** The command that blocks it. */
@@ -145,7 +146,7 @@ class RedisDriver implements Driver {
       connection,
       () => new Session(connection, this.connect()),
     )
-    session.unread += bytes
+    session.unread.append(bytes)
     this.settle()
   }
 
@@ -158,7 +159,7 @@ class RedisDriver implements Driver {
   }
 
   private connect(): MessageStream {
-    return new MessageStream(this.server, redisType.socketName, measure)
+    return new MessageStream(this.server, redisType.socketName, createMeasure())
   }
 
   private allowWrites(isAllowed: boolean): void {
@@ -293,12 +294,11 @@ class RedisDriver implements Driver {
   private runNext(): Session | null {
     for (const session of this.sessions.values()) {
       const { connection, unread, offset, blocked } = session
-      const next = blocked === null && parse(unread)
-      if (!next) continue
-      if (unread[0] !== '*') throw refuse('An inline command', 'Use a Redis client.')
-      const words = next.value as string[]
-      session.unread = unread.slice(next.end)
-      session.offset += next.end
+      const command = blocked === null && unread.take()
+      if (!command) continue
+      if (command[0] !== '*') throw refuse('An inline command', 'Use a Redis client.')
+      const words = parse(command)!.value as string[]
+      session.offset += command.length
       if (words[0]!.toUpperCase() === 'QUIT') {
         this.host.send(connection, '+OK\r\n')
         this.disconnect(connection)

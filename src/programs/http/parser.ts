@@ -154,6 +154,7 @@ export class HttpParser {
 
   private readTrailers(): ParserEvent | null {
     const lines = this.readUntil(this.buffered.startsWith('\r\n') ? '\r\n' : '\r\n\r\n')
+    if ((lines ?? this.buffered).length > this.maxHeadSize) return this.fail('HEADER_OVERFLOW')
     if (lines === null) return null
     const fields = parseHeaderFields(lines)
     return typeof fields === 'string' ? this.fail(fields) : this.end([...fields.raw])

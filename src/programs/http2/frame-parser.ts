@@ -1,10 +1,12 @@
 import {
   frameHeaderLength,
   type Http2Frame,
+  measureFrame,
   preface,
   readFrame,
   startsWithSettings,
 } from '../../simulator/trace/wire/http2.ts'
+import { UnreadBytes } from '../../simulator/trace/wire/unread-bytes.ts'
 import { createHttp2Error } from './errors.ts'
 import { type Http2Host, runAfterJobs } from './host.ts'
 
@@ -24,7 +26,7 @@ export class FrameParser {
   private readonly host: Http2Host
   private readonly listener: FrameListener
   private readonly steps: (() => void)[] = []
-  private input = ''
+  private readonly unread = new UnreadBytes()
   private expected: 'preface' | 'settings' | 'any' | 'nothing'
   private isBusy = false
 
@@ -36,7 +38,7 @@ export class FrameParser {
 
   push(bytes: string): void {
     if (this.expected === 'nothing') return
-    this.input += bytes
+    this.unread.append(bytes)
     if (!this.isBusy) this.proceed()
   }
 
@@ -58,20 +60,26 @@ export class FrameParser {
 
   /** Returns the step that handles the next frame; `undefined` if that has not arrived. */
   private takeFrame(): (() => void) | undefined {
+    const input = this.unread.peek()
+    if (input === null) return undefined
     if (this.expected === 'preface') {
-      if (!preface.startsWith(this.input.slice(0, preface.length)))
+      if (!preface.startsWith(input.slice(0, preface.length)))
         return () => this.fail('Received bad client magic byte string')
-      if (this.input.length < preface.length) return undefined
-      this.input = this.input.slice(preface.length)
+      if (input.length < preface.length) return undefined
+      this.unread.take(preface.length)
       this.expected = 'settings'
+      return this.takeFrame()
     }
-    if (this.expected === 'settings' && this.input.length >= frameHeaderLength) {
-      if (!startsWithSettings(this.input)) return () => this.fail('Protocol error')
+    if (this.expected === 'settings' && input.length >= frameHeaderLength) {
+      if (!startsWithSettings(input)) return () => this.fail('Protocol error')
       this.expected = 'any'
     }
-    const frame = readFrame(this.input)
-    if (frame === null) return undefined
-    this.input = this.input.slice(frame.length)
+    const frame = readFrame(input)
+    if (frame === null) {
+      this.unread.waitFor(measureFrame(input))
+      return undefined
+    }
+    this.unread.take(frame.length)
     return () => this.steps.push(...this.listener.onFrame(frame))
   }
 

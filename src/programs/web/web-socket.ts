@@ -1,9 +1,9 @@
 // The global `WebSocket` client (RFC 6455), over the simulated `http`. It offers no extensions.
 
 import { createHash } from 'node:crypto'
+import { UnreadBytes } from '../../simulator/trace/wire/unread-bytes.ts'
 import {
   type FrameHeader,
-  headerLengthMax,
   opcodes,
   readFrameHeader,
 } from '../../simulator/trace/wire/web-socket.ts'
@@ -13,7 +13,7 @@ import { ClientRequest } from '../http/client-request.ts'
 import { HttpsAgent } from '../http/https.ts'
 import type { IncomingMessage } from '../http/incoming-message.ts'
 import { removeBrackets } from '../sockets/addresses.ts'
-import { toBuffer } from '../sockets/packets.ts'
+import { fromLatin1, toBuffer, toLatin1 } from '../sockets/packets.ts'
 import type { Socket } from '../sockets/socket.ts'
 import { Blob, getBlobBytes } from './blob.ts'
 import { defineEventHandlers, MessageEvent } from './events.ts'
@@ -44,11 +44,14 @@ function encodeFrame(opcode: number, payload: Buffer): Buffer {
   return Buffer.concat([head, mask, payload.map((byte, index) => byte ^ mask[index % 4]!)])
 }
 
-/** Decodes a server's frame, which has no mask. Returns `null` if it is incomplete. */
-function decodeFrame(bytes: Buffer): Frame | null {
-  const header = readFrameHeader(bytes.toString('latin1', 0, headerLengthMax))
-  if (header === null || header.length > bytes.length) return null
-  return { ...header, payload: bytes.subarray(header.payloadStart, header.length) }
+/** Removes a server's frame, which has no mask, from the input. Returns `null` if it is incomplete. */
+function takeFrame(unread: UnreadBytes): Frame | null {
+  const header = readFrameHeader(unread.peek() ?? '')
+  if (header === null) return null
+  if (header.length <= unread.length)
+    return { ...header, payload: fromLatin1(unread.take(header.length).slice(header.payloadStart)) }
+  unread.waitFor(header.length)
+  return null
 }
 
 export class WebSocket extends EventTarget {
@@ -59,7 +62,7 @@ export class WebSocket extends EventTarget {
   binaryType = 'blob'
   readonly #request: ClientRequest
   #socket: Socket | null = null
-  #received: Buffer = Buffer.alloc(0)
+  readonly #unread = new UnreadBytes()
   /** The frames of the message that is arriving. */
   readonly #fragments: Frame[] = []
   /** The payload of the server's close frame. */
@@ -148,9 +151,8 @@ export class WebSocket extends EventTarget {
   }
 
   #receive(bytes: Buffer): void {
-    this.#received = Buffer.concat([this.#received, bytes])
-    for (let frame = decodeFrame(this.#received); frame; frame = decodeFrame(this.#received)) {
-      this.#received = this.#received.subarray(frame.length)
+    this.#unread.append(toLatin1(bytes))
+    for (let frame = takeFrame(this.#unread); frame; frame = takeFrame(this.#unread)) {
       if (frame.opcode === opcodes.ping) this.#write(opcodes.pong, frame.payload)
       else if (frame.opcode === opcodes.close) this.#acceptClose(frame.payload)
       else if (frame.opcode <= opcodes.binary) this.#acceptFragment(frame)

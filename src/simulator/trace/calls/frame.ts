@@ -1,3 +1,4 @@
+import type { Incomplete } from '../wire/unread-bytes.ts'
 import type { CallOutcome, CallProtocol } from './call.ts'
 
 /** The end of a connection that wrote some bytes. The client is the one that opened it. */
@@ -41,10 +42,10 @@ export interface FramePrefix {
 export interface FrameReader {
   readonly protocol: CallProtocol
   /**
-   * Reads the frame with which the bytes start. After `incomplete`, it is called again with these
-   * bytes and more. After `invalid`, it is not used again.
+   * Reads the frame with which the bytes start. After `incomplete`, it is called again once they
+   * have what it needs. After `invalid`, it is not used again.
    */
-  read(bytes: string, side: Side): Frame | FramePrefix | 'incomplete' | 'invalid'
+  read(bytes: string, side: Side): Frame | FramePrefix | Incomplete | 'invalid'
   /** Whether the request or reply of a side's latest frame needs further frames. */
   isUnfinished?(side: Side): boolean
 }

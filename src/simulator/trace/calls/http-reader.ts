@@ -1,4 +1,5 @@
 import { type Body, findBody, headEnd, lineEnd, readChunkHeader } from '../wire/http.ts'
+import { type Incomplete, incomplete } from '../wire/unread-bytes.ts'
 import { controlFrameNames, opcodes, readFrameHeader, readPayload } from '../wire/web-socket.ts'
 import type { CallOutcome, CallProtocol } from './call.ts'
 import type { Frame, FrameReader, Side } from './frame.ts'
@@ -12,7 +13,7 @@ export class HttpReader implements FrameReader {
   private readonly methods: string[] = []
   private isEngineIo = false
 
-  read(bytes: string, side: Side): Frame | 'incomplete' | 'invalid' {
+  read(bytes: string, side: Side): Frame | Incomplete | 'invalid' {
     if (this.protocol === 'tcp') return 'invalid'
     if (this.protocol === 'websocket') return readWebSocketFrame(bytes, this.isEngineIo)
     const body = this.bodies[side]
@@ -23,7 +24,7 @@ export class HttpReader implements FrameReader {
       return { role: 'continuation', length }
     }
     const end = bytes.indexOf(headEnd)
-    if (end < 0) return 'incomplete'
+    if (end < 0) return incomplete(headEnd)
     const head = bytes.slice(0, end + headEnd.length)
     return side === 'client' ? this.readRequest(head) : this.readResponse(head)
   }
@@ -57,15 +58,17 @@ export class HttpReader implements FrameReader {
     return { role: 'reply', length, outcome }
   }
 
-  private readChunk(bytes: string, side: Side): Frame | 'incomplete' | 'invalid' {
+  private readChunk(bytes: string, side: Side): Frame | Incomplete | 'invalid' {
     const header = readChunkHeader(bytes)
-    if (typeof header === 'string') return header
+    if (header === 'invalid') return header
+    if (header === 'incomplete') return incomplete(lineEnd)
     const { start, size } = header
     const sizeEnd = start - lineEnd.length
     // Trailers may follow the last chunk.
     const end = size === 0 ? bytes.indexOf(headEnd) : sizeEnd + size
     const length = end + headEnd.length
-    if (end < 0 || length > bytes.length) return 'incomplete'
+    if (end < 0) return incomplete(headEnd)
+    if (length > bytes.length) return incomplete(length)
     if (size === 0) this.bodies[side] = 0
     return this.bodies[side] === 'events'
       ? { role: 'message', length, name: namePayload('event', bytes.slice(sizeEnd, length)) }
@@ -79,10 +82,11 @@ const engineIoPing = '2'
 /** A message is named by this many of its first bytes. */
 const namedLengthMax = 256
 
-function readWebSocketFrame(bytes: string, isEngineIo: boolean): Frame | 'incomplete' {
+function readWebSocketFrame(bytes: string, isEngineIo: boolean): Frame | Incomplete {
   const header = readFrameHeader(bytes)
-  if (header === null || header.length > bytes.length) return 'incomplete'
+  if (header === null) return incomplete(bytes.length + 1)
   const { opcode, length } = header
+  if (length > bytes.length) return incomplete(length)
   if (opcode === opcodes.continuation) return { role: 'continuation', length }
   const payload = readPayload(bytes, header, namedLengthMax)
   const text = isEngineIo && payload === engineIoPing ? 'ping' : payload

@@ -17,12 +17,14 @@ import {
   type Http2Frame,
   hasEnvelopes,
   hasErrorStatus,
+  measureFrame,
   preface,
   readFields,
   readFrame,
   startsWithSettings,
 } from '../wire/http2.ts'
 import { readUnsigned } from '../wire/integers.ts'
+import { type Incomplete, incomplete } from '../wire/unread-bytes.ts'
 import type { Frame, FrameReader, Side } from './frame.ts'
 import { maskIds } from './names.ts'
 
@@ -54,19 +56,19 @@ export class Http2Reader implements FrameReader {
   private readonly hasSettings: Record<Side, boolean> = { client: false, server: false }
   private isLatestUnfinished = false
 
-  read(bytes: string, side: Side): Frame | 'incomplete' | 'invalid' {
+  read(bytes: string, side: Side): Frame | Incomplete | 'invalid' {
     if (!this.hasSettings[side]) {
       const start = side === 'client' ? preface : ''
       if (!start.startsWith(bytes.slice(0, start.length))) return 'invalid'
       const rest = bytes.slice(start.length)
       if (rest.length >= frameHeaderLength && !startsWithSettings(rest)) return 'invalid'
       const settings = readFrame(rest)
-      if (settings === null) return 'incomplete'
+      if (settings === null) return incomplete(bytes.length + 1)
       this.hasSettings[side] = true
       return { role: 'control', length: start.length + settings.length }
     }
     const frame = readFrame(bytes)
-    if (frame === null) return 'incomplete'
+    if (frame === null) return incomplete(measureFrame(bytes))
     this.isLatestUnfinished = false
     const { type, flags, streamId, length } = frame
     if (type === frameTypes.ping) return readPing(side, flags === frameFlags.ack, length)

@@ -1,7 +1,8 @@
 // In PostgreSQL's protocol, a call is all messages up to one that asks for a reply.
 
 import { readUnsigned } from '../wire/integers.ts'
-import { listMessages } from '../wire/postgres.ts'
+import { listMessages, measureMessage, measureStartup } from '../wire/postgres.ts'
+import { type Incomplete, incomplete } from '../wire/unread-bytes.ts'
 import type { CallOutcome } from './call.ts'
 import type { Frame, FramePrefix, FrameReader, Side } from './frame.ts'
 import { nameSql, normalizeSql } from './names.ts'
@@ -20,17 +21,19 @@ export class PostgresReader implements FrameReader {
   /** The normalized SQL of prepared statements, by name. */
   private readonly statements = new Map<string, string>()
   private readonly awaited: ReplyEnd[] = []
+  /** The first SQL of a request that is partly read. */
+  private partialSql: string | undefined
   /** The outcome so far of a reply that is partly read; `null` between replies. */
   private partialOutcome: CallOutcome | null = null
 
-  read(bytes: string, side: Side): Frame | FramePrefix | 'incomplete' | 'invalid' {
+  read(bytes: string, side: Side): Frame | FramePrefix | Incomplete | 'invalid' {
     if (side === 'server') return this.readReply(bytes)
     return this.hasStarted ? this.readRequest(bytes) : this.readStartup(bytes)
   }
 
-  private readStartup(bytes: string): Frame | 'incomplete' | 'invalid' {
-    const length = readUnsigned(bytes, 0, 4)
-    if (!(length <= bytes.length)) return 'incomplete'
+  private readStartup(bytes: string): Frame | Incomplete | 'invalid' {
+    const length = measureStartup(bytes)
+    if (length > bytes.length) return incomplete(length)
     if (length < 8) return 'invalid'
     if (readUnsigned(bytes, 4, 4) === cancelRequestCode)
       return { role: 'message', length, name: 'cancel' }
@@ -40,9 +43,12 @@ export class PostgresReader implements FrameReader {
     return { role: 'request', length, name, isHandshake: true }
   }
 
-  private readRequest(bytes: string): Frame | 'incomplete' {
-    let sql: string | undefined
-    for (const { type, body, end: length } of listMessages(bytes)) {
+  private readRequest(bytes: string): Frame | FramePrefix | Incomplete {
+    let sql = this.partialSql
+    let length = 0
+    this.partialSql = undefined
+    for (const { type, body, end } of listMessages(bytes)) {
+      length = end
       if (type === 'X') return { role: 'message', length, name: 'logout' }
       const statement = this.findSql(type, body)
       sql ??= statement
@@ -53,7 +59,8 @@ export class PostgresReader implements FrameReader {
       if (sql === undefined) return { role: 'request', length, name: isFlush ? 'fetch' : 'sync' }
       return { role: 'request', length, name: nameSql(sql), variant: `${type} ${sql}` }
     }
-    return 'incomplete'
+    this.partialSql = sql
+    return length === 0 ? incomplete(measureMessage(bytes)) : { role: 'prefix', length }
   }
 
   /** Returns the SQL of a Query, Parse or Bind message. */
@@ -64,7 +71,7 @@ export class PostgresReader implements FrameReader {
     return type === 'B' ? this.statements.get(second) : undefined
   }
 
-  private readReply(bytes: string): Frame | FramePrefix | 'incomplete' {
+  private readReply(bytes: string): Frame | FramePrefix | Incomplete {
     const [replyEnd] = this.awaited
     if (replyEnd === 'byte') return this.endReply(1, 'ok')
     if (replyEnd === undefined || (this.partialOutcome === null && bytes.startsWith('A')))
@@ -83,7 +90,7 @@ export class PostgresReader implements FrameReader {
         return this.endReply(end, outcome)
       length = end
     }
-    if (length === 0) return 'incomplete'
+    if (length === 0) return incomplete(measureMessage(bytes))
     this.partialOutcome = outcome
     return { role: 'prefix', length }
   }
@@ -95,9 +102,9 @@ export class PostgresReader implements FrameReader {
   }
 }
 
-function readUnsolicited(bytes: string): Frame | 'incomplete' {
+function readUnsolicited(bytes: string): Frame | Incomplete {
   const [message] = listMessages(bytes)
-  if (message === undefined) return 'incomplete'
+  if (message === undefined) return incomplete(measureMessage(bytes))
   const { type, end: length } = message
   if (type !== 'A' && type !== 'E') return { role: 'continuation', length }
   return { role: 'message', length, name: type === 'A' ? 'notification' : 'error' }

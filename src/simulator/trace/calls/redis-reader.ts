@@ -1,4 +1,5 @@
 import { readElement } from '../wire/redis.ts'
+import type { Incomplete } from '../wire/unread-bytes.ts'
 import type { Frame, FramePrefix, FrameReader, Side } from './frame.ts'
 import { maskIds } from './names.ts'
 
@@ -29,12 +30,12 @@ export class RedisReader implements FrameReader {
   private hasSubscribed = false
   private readonly partials: Record<Side, PartialValue | null> = { client: null, server: null }
 
-  read(bytes: string, side: Side): Frame | FramePrefix | 'incomplete' | 'invalid' {
+  read(bytes: string, side: Side): Frame | FramePrefix | Incomplete | 'invalid' {
     const partial = this.partials[side] ?? startValue(bytes)
     const length = readElements(bytes, partial)
-    if (length === 'invalid') return length
+    if (typeof length !== 'number') return length
     this.partials[side] = partial.remaining > 0 ? partial : null
-    if (partial.remaining > 0) return length === 0 ? 'incomplete' : { role: 'prefix', length }
+    if (partial.remaining > 0) return { role: 'prefix', length }
     const value = { length, words: partial.words }
     return side === 'client' ? this.readCommand(value) : this.readReply(partial.type, value)
   }
@@ -80,20 +81,22 @@ export function readRedisValue(bytes: string): Value | 'incomplete' | 'invalid' 
   const value = startValue(bytes)
   const length = readElements(bytes, value)
   if (length === 'invalid') return length
-  return value.remaining > 0 ? 'incomplete' : { length, words: value.words }
+  return typeof length !== 'number' || value.remaining > 0
+    ? 'incomplete'
+    : { length, words: value.words }
 }
 
 function startValue(bytes: string): PartialValue {
   return { type: bytes.charAt(0), words: [], remaining: 1 }
 }
 
-/** Adds to a value the complete elements with which the bytes start, and returns their length. */
-function readElements(bytes: string, value: PartialValue): number | 'invalid' {
+/** Adds to a value the complete elements with which the bytes start, if any, and returns their length. */
+function readElements(bytes: string, value: PartialValue): number | Incomplete | 'invalid' {
   let length = 0
   for (; value.remaining > 0; value.remaining--) {
     const element = readElement(bytes, length)
     if (element === 'invalid') return element
-    if (element === 'incomplete') break
+    if ('needs' in element) return length === 0 ? element : length
     const { content, end } = element
     if (typeof content === 'number') value.remaining += content
     else if (content !== null) value.words.push(content)

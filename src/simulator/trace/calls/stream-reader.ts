@@ -1,5 +1,6 @@
 import { isReportBundle } from '../../kernel/report-bundle.ts'
 import type { TcpData } from '../../node/packet.ts'
+import { UnreadBytes } from '../wire/unread-bytes.ts'
 import type { CallPart, CallProtocol } from './call.ts'
 import type { Frame, FrameReader, Side } from './frame.ts'
 import { HttpReader } from './http-reader.ts'
@@ -22,7 +23,7 @@ export interface LocatedFrame extends ByteRange {
 export class StreamReader {
   /** `undefined` before any data, and `null` for an unknown protocol. */
   private reader: FrameReader | null | undefined
-  private readonly unread: Record<Side, string> = { client: '', server: '' }
+  private readonly unread = { client: new UnreadBytes(), server: new UnreadBytes() }
   /** What the reader has taken in of each side's current frame. */
   private readonly prefixes: Record<Side, string> = { client: '', server: '' }
   private readonly offsets: Record<Side, number> = { client: 0, server: 0 }
@@ -32,19 +33,26 @@ export class StreamReader {
     const { bytes: data } = packet
     if (this.reader === undefined) this.reader = isReportBundle ? null : createReader(packet, side)
     const frames: LocatedFrame[] = []
-    let bytes = this.unread[side] + data
-    while (bytes !== '') {
+    const unread = this.unread[side]
+    unread.append(data)
+    for (let bytes = unread.peek(); bytes !== null; bytes = unread.peek()) {
       const protocol = this.reader?.protocol ?? 'tcp'
       const frame = this.reader?.read(bytes, side) ?? readUnknown(bytes)
-      if (frame === 'incomplete') break
+      if (frame !== 'invalid' && frame.role === 'incomplete') {
+        unread.waitFor(frame.needs)
+        break
+      }
       const prefix = this.prefixes[side]
       this.prefixes[side] = ''
+      if (frame === 'invalid') this.reader = null
+      // What the other side lacked was a part of the earlier protocol.
+      if (protocol !== (this.reader?.protocol ?? 'tcp'))
+        this.unread[side === 'client' ? 'server' : 'client'].waitFor(1)
       if (frame === 'invalid') {
-        this.reader = null
-        bytes = prefix + bytes
+        unread.append(prefix + unread.take(bytes.length))
         continue
       }
-      const frameBytes = prefix + bytes.slice(0, frame.length)
+      const frameBytes = prefix + unread.take(frame.length)
       if (frame.role === 'prefix') this.prefixes[side] = frameBytes
       else {
         frames.push({
@@ -57,9 +65,7 @@ export class StreamReader {
         })
         this.offsets[side] += frameBytes.length
       }
-      bytes = bytes.slice(frame.length)
     }
-    this.unread[side] = bytes
     return frames
   }
 }

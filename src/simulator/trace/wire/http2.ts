@@ -67,10 +67,14 @@ export function writeFrame(type: number, flags: number, streamId: number, payloa
   return start + writeUnsigned(streamId, 4) + payload
 }
 
+/** Returns the length of the first frame, or that of a header if its own is incomplete. */
+export function measureFrame(bytes: string): number {
+  return frameHeaderLength + (bytes.length < frameHeaderLength ? 0 : readUnsigned(bytes, 0, 3))
+}
+
 /** Returns `null` if the bytes do not start with a whole frame. */
 export function readFrame(bytes: string): Http2Frame | null {
-  if (bytes.length < frameHeaderLength) return null
-  const length = frameHeaderLength + readUnsigned(bytes, 0, 3)
+  const length = measureFrame(bytes)
   if (length > bytes.length) return null
   return {
     type: bytes.charCodeAt(3),

@@ -9,20 +9,26 @@ interface Message {
   readonly end: number
 }
 
-/** The type byte and the length. */
-export const headerLength = 5
+const lengthSize = 4
 
-/** Returns the length of the message at `start`; 0 if it is incomplete. */
+/** The type byte and the length. */
+export const headerLength = 1 + lengthSize
+
+/** Returns the length of the message at `start`, or that of a header if its own is incomplete. */
 export function measureMessage(bytes: string, start = 0): number {
-  const length = 1 + readUnsigned(bytes, start + 1, 4)
-  return start + length <= bytes.length ? length : 0
+  return 1 + readUnsigned(bytes, start + 1, lengthSize) || headerLength
+}
+
+/** Likewise for a client's first messages. */
+export function measureStartup(bytes: string): number {
+  return bytes.length < lengthSize ? lengthSize : readUnsigned(bytes, 0, lengthSize)
 }
 
 /** Yields the complete messages with which the bytes start. */
 export function* listMessages(bytes: string): Generator<Message> {
   for (let start = 0; ; ) {
     const end = start + measureMessage(bytes, start)
-    if (end === start) return
+    if (end > bytes.length) return
     yield { type: bytes[start]!, body: bytes.slice(start + headerLength, end), end }
     start = end
   }

@@ -10,7 +10,6 @@ export const controlFrameNames: Readonly<Record<number, string>> = {
   [opcodes.pong]: 'pong',
 }
 
-export const headerLengthMax = 14
 const maskLength = 4
 
 export interface FrameHeader {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { frame, int32 } from '../../../../src/databases/postgres/messages.ts'
-import type { Side } from '../../../../src/simulator/trace/calls/frame.ts'
+import type { FrameReader, Side } from '../../../../src/simulator/trace/calls/frame.ts'
 import { maskIds, nameSql, normalizeSql } from '../../../../src/simulator/trace/calls/names.ts'
 import { StreamReader } from '../../../../src/simulator/trace/calls/stream-reader.ts'
 
@@ -66,6 +66,45 @@ describe.each(Object.entries(dialogues))('%s', (_, steps) => {
     for (const [index, [side, bytes, ...expected]] of steps.entries())
       expect(read(reader, side, index === 0 ? [bytes] : [...bytes])).toEqual(expected)
   })
+})
+
+const large = 'x'.repeat(60_000)
+const [upgrade, upgraded] = dialogues.WebSocket!
+const login = dialogues.PostgreSQL!.slice(0, 2)
+const get: Step = ['client', 'GET / HTTP/1.1\r\n\r\n']
+
+test.each<[string, readonly Step[], Side, string]>([
+  ['an HTTP head', [get], 'server', `HTTP/1.1 204 OK\r\na: ${large}\r\n\r\n`],
+  ['an HTTP chunk', [get], 'server', `${chunked}\r\nea60\r\n${large}\r\n0\r\n\r\n`],
+  ['HTTP trailers', [get], 'server', `${chunked}\r\n0\r\na: ${large}\r\n\r\n`],
+  ['a WebSocket message', [upgrade!, upgraded!], 'server', `\x81\x7e\xea\x60${large}`],
+  ['a query', login, 'client', frame('Q', `${large}\0`)],
+  ['a batch of many messages', login, 'client', frame('d', 'x'.repeat(95)).repeat(600) + execute],
+  ['a row', [...login, ['client', execute]], 'server', frame('D', large) + ready],
+  ['a notification', login, 'server', frame('A', large)],
+  ['a Redis value', [['client', resp('ping')]], 'client', resp('set', 'k', large)],
+  ['a Redis line', [['client', resp('ping')]], 'server', `+${large}\r\n`],
+  ['a Redis list', [['client', resp('ping')]], 'server', resp(...Array(6_000).fill('abcd'))],
+])('%s in many packets is inspected a fixed number of times', (_, steps, side, message) => {
+  const reader = new StreamReader()
+  for (const [sender, bytes] of steps) reader.read({ bytes }, sender)
+  const frameReader: FrameReader = Reflect.get(reader, 'reader')
+  const readFrame = frameReader.read.bind(frameReader)
+  let inspected = 0
+  frameReader.read = (bytes, sender) => {
+    inspected += bytes.length
+    return readFrame(bytes, sender)
+  }
+  const frames = message.match(/.{1,256}/gs)!.flatMap((bytes) => reader.read({ bytes }, side))
+  expect(frames.map(({ bytes }) => bytes).join('')).toBe(message)
+  expect(inspected).toBeLessThan(3 * message.length)
+})
+
+test('a side that waits for the rest of a frame is read again once the other side is broken', () => {
+  const reader = new StreamReader()
+  expect(read(reader, 'client', ['*1\r\n$99\r\na'])).toEqual([])
+  read(reader, 'server', ['*x\r\n'])
+  expect(read(reader, 'client', ['b'])).toHaveLength(1)
 })
 
 test('each packet of an unknown or broken protocol is a message', () => {
