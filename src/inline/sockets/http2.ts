@@ -7,7 +7,7 @@ import { Duplex, Readable, Stream } from 'node:stream'
 import { findPackage, libraryRequire } from '../../compiler/files.ts'
 import { grpcPackage, grpcTlsAdvice } from '../../programs/http2/grpc-package.ts'
 import { unsupportedAdvice } from '../../programs/http2/host.ts'
-import { createHttp2, type Http2Module } from '../../programs/http2/http2.ts'
+import { createHttp2, definePromiseForm, type Http2Module } from '../../programs/http2/http2.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { parseFrames } from '../../simulator/kernel/stack-frames.ts'
 import { preface } from '../../simulator/trace/wire/http2.ts'
@@ -41,6 +41,7 @@ function createInlineHttp2(): Http2Module {
   const http2 = createHttp2({
     AsyncResource,
     EventEmitter,
+    Promise,
     Stream,
     Readable,
     Duplex,
@@ -90,7 +91,18 @@ const createSecureServer: VirtualFunction = (node, _args, callOriginal) => {
   )
 }
 
+let isWrapped = false
+
+/** Node's own promise form calls the real `connect`, and a proxy cannot replace it. */
+function redefineConnect(): void {
+  const { connect } = realModule
+  realModule.connect = ((...args: unknown[]) => Reflect.apply(connect, undefined, args)) as never
+  definePromiseForm(realModule, Promise)
+}
+
 export function wrapHttp2(): void {
+  if (!isWrapped) redefineConnect()
+  isWrapped = true
   wrapFunctions(realModule, 'http2.', {
     connect: (_, args: Parameters<Http2Module['connect']>) => getHttp2().connect(...args),
     createServer: (_, args: unknown[]) => getHttp2().createServer(...args),

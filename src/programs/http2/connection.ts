@@ -22,6 +22,7 @@ import { readUnsigned, writeUnsigned } from '../../simulator/trace/wire/integers
 import type { Endpoint } from '../sockets/endpoint.ts'
 import { toLatin1 } from '../sockets/packets.ts'
 import { FrameParser } from './frame-parser.ts'
+import { isWellFormedRequest } from './headers.ts'
 import { type Http2Host, runAfterJobs } from './host.ts'
 import { applySettings, defaultSettings, type Settings, writeSettings } from './settings.ts'
 import { StreamState } from './stream-state.ts'
@@ -62,6 +63,8 @@ export class Connection {
   private unacknowledged = 0
   private acceptedIdMax = Infinity
   private streamCountMax = Infinity
+  private hasPeerSettings = false
+  private hasProgress = false
 
   constructor(host: Http2Host, socket: Duplex, isServer: boolean, listener: ConnectionListener) {
     this.host = host
@@ -74,8 +77,20 @@ export class Connection {
     })
     this.endpoint = host.findEndpoint(socket)
     if (this.endpoint !== null) this.endpoint.isHttp2 = true
-    socket.on('data', (chunk) => this.parser.push(toLatin1(chunk)))
+    socket.on('data', (chunk) => this.parser.push(toLatin1(chunk))).resume()
     if (!isServer && socket.writable) socket.write(preface, 'latin1')
+  }
+
+  /** Sets the limit on open requests that applies until the peer's first settings arrive. */
+  assumeStreamLimit(count: number): void {
+    this.remoteSettings.maxConcurrentStreams = count
+  }
+
+  /** Returns whether a write has begun, or any frame was sent, since the previous call. */
+  takeProgress(): boolean {
+    const { hasProgress } = this
+    this.hasProgress = false
+    return hasProgress
   }
 
   request(fields: readonly Field[], isLast: boolean): StreamState {
@@ -113,6 +128,7 @@ export class Connection {
     if (bytes === '' || stream.hasSentEnd) this.host.nextTick(done)
     else {
       stream.write = { bytes, done }
+      this.hasProgress = true
       this.sendData([stream])
     }
   }
@@ -178,6 +194,7 @@ export class Connection {
   }
 
   private send(type: number, flags: number, id: number, payload = '', done?: () => void): void {
+    this.hasProgress = true
     if (this.socket.writable)
       this.socket.write(writeFrame(type, flags, id, payload), 'latin1', done && (() => done()))
   }
@@ -232,13 +249,12 @@ export class Connection {
     const { type, flags, streamId, payload } = frame
     const isAck = (flags & frameFlags.ack) !== 0
     this.listener.onActivity()
-    if (type === frameTypes.headers && !this.streams.has(streamId)) this.accept(streamId)
+    const fields = type === frameTypes.headers ? this.readHeaders(payload) : null
+    if (fields !== null && !this.streams.has(streamId)) this.accept(streamId, fields)
     const stream = this.streams.get(streamId)
     if (type === frameTypes.data) this.receiveData(stream, payload)
-    else if (type === frameTypes.headers) {
-      const fields = readFields(payload) ?? this.host.refuse('HTTP/2 headers in HPACK')
-      stream?.listener?.onHeaders(fields, flags)
-    } else if (type === frameTypes.reset && stream) this.close(stream, readUnsigned(payload, 0, 4))
+    else if (fields !== null) stream?.listener?.onHeaders(fields, flags)
+    else if (type === frameTypes.reset && stream) this.close(stream, readUnsigned(payload, 0, 4))
     else if (type === frameTypes.windowUpdate) {
       if (stream) stream.credit += readUnsigned(payload, 0, 4)
       else if (streamId === 0) this.sendWindow += readUnsigned(payload, 0, 4)
@@ -253,11 +269,17 @@ export class Connection {
     return stream && endsStream(frame) ? this.receiveEnd(stream) : []
   }
 
-  private accept(id: number): void {
+  private readHeaders(payload: string): Field[] {
+    return readFields(payload) ?? this.host.refuse('HTTP/2 headers in HPACK')
+  }
+
+  private accept(id: number, fields: readonly Field[]): void {
     if (!this.isServer || id <= this.lastPeerStreamId || id > this.acceptedIdMax) return
     this.lastPeerStreamId = id
-    if (this.streams.size >= this.streamCountMax) {
-      this.send(frameTypes.reset, 0, id, writeUnsigned(errorCodes.refused, 4))
+    const isFull = this.streams.size >= this.streamCountMax
+    if (isFull || !isWellFormedRequest(fields)) {
+      const code = isFull ? errorCodes.refused : errorCodes.protocol
+      this.send(frameTypes.reset, 0, id, writeUnsigned(code, 4))
       return
     }
     const stream = new StreamState(id)
@@ -288,6 +310,8 @@ export class Connection {
   }
 
   private receiveSettings(payload: string): void {
+    if (!this.hasPeerSettings) this.assumeStreamLimit(defaultSettings.maxConcurrentStreams)
+    this.hasPeerSettings = true
     applySettings(this.remoteSettings, payload)
     this.send(frameTypes.settings, frameFlags.ack, 0)
     this.openQueued()

@@ -1,6 +1,6 @@
-import type { Field } from '../../simulator/trace/wire/http2.ts'
-import { createCodedError } from '../system-error.ts'
-import { createHttp2Error } from './errors.ts'
+import { type Field, findField } from '../../simulator/trace/wire/http2.ts'
+import { token } from '../http/header-fields.ts'
+import { createHeaderNameError, createHttp2Error } from './errors.ts'
 
 export type HeaderValue = string | number | readonly (string | number)[] | undefined
 
@@ -48,8 +48,15 @@ const singleValueHeaders = new Set([
   'user-agent',
   'x-content-type-options',
 ])
-const headerName = /^:?[\w!#$%&'*+.^`|~-]+$/
-const invalidCharacter = /[^\t -~\x80-\xff]/
+/** RFC 9113, §8.2.1. */
+const invalidValue = /[^\t -~\x80-\xff]|^[\t ]|[\t ]$/
+
+/** The pseudo-headers that Node.js lets each kind of header block have. */
+const pseudoHeaders = {
+  request: [':method', ':scheme', ':authority', ':path', ':protocol', ':status'],
+  response: [':status'],
+  trailers: [] as string[],
+}
 
 export function copyHeaders(given?: GivenHeaders): Headers {
   const headers: Headers = Object.create(null)
@@ -66,27 +73,52 @@ export function appendHeader(headers: Headers, name: string, value: HeaderValue)
 }
 
 /** Lists the fields of a header block, in which pseudo-headers come first. */
-export function toFields(headers: Headers): Field[] {
+export function toFields(headers: Headers, block: keyof typeof pseudoHeaders): Field[] {
   const pseudo: Field[] = []
   const regular: Field[] = []
   for (const [key, value] of Object.entries(headers)) {
     const name = key.toLowerCase()
     if (value === undefined || name === '') continue
-    if (connectionHeader.test(name))
+    if (connectionHeader.test(name) || (name === 'te' && String(value) !== 'trailers'))
       throw createHttp2Error('INVALID_CONNECTION_HEADERS', `"${name}"`)
-    if (!headerName.test(name)) {
-      const message = `Header name must be a valid HTTP token ["${name}"]`
-      throw createCodedError('ERR_INVALID_HTTP_TOKEN', message, TypeError)
-    }
     const fields = name.startsWith(':') ? pseudo : regular
-    const texts = [value].flat().map(String)
+    if (fields === pseudo) requirePseudoHeader(name, block)
+    else if (!token.test(name)) throw createHeaderNameError(name)
+    const texts = [value].flat().map(toFieldValue)
     const count = texts.length + fields.filter((field) => field[0] === name).length
     if (count > 1 && (fields === pseudo || singleValueHeaders.has(name)))
       throw createHttp2Error('HEADER_SINGLE_VALUE', `"${name}" must only have a single value`)
     // Node's recipient ignores a field with an invalid value.
-    for (const text of texts) if (!invalidCharacter.test(text)) fields.push([name, text])
+    for (const text of texts) if (!invalidValue.test(text)) fields.push([name, text])
   }
   return [...pseudo, ...regular]
+}
+
+function requirePseudoHeader(name: string, block: keyof typeof pseudoHeaders): void {
+  if (pseudoHeaders[block].includes(name)) return
+  const message = `"${name}" is an invalid pseudoheader or is used incorrectly`
+  throw createHttp2Error('INVALID_PSEUDOHEADER', message)
+}
+
+/** Node.js sends the low byte of each character. */
+function toFieldValue(value: unknown): string {
+  const text = String(value)
+  return /[\u0100-\uffff]/.test(text) ? Buffer.from(text, 'latin1').toString('latin1') : text
+}
+
+/** Whether a server takes a request (RFC 9113, §8.3.1). It resets the stream of any other. */
+export function isWellFormedRequest(fields: readonly Field[]): boolean {
+  const get = (name: string) => findField(fields, name) ?? ''
+  const [method, scheme, path] = [get(':method'), get(':scheme'), get(':path')]
+  const hasRoot = path.startsWith('/') || (path === '*' && method === 'OPTIONS')
+  return (
+    token.test(method) &&
+    /^[a-z][a-z\d+.-]*$/i.test(scheme) &&
+    /^[\w!$%&'()*+,.:;=@[\]~-]+$/.test(findField(fields, ':authority') ?? get('host')) &&
+    /^[^\t ]+$/.test(path) &&
+    (hasRoot || !/^https?$/i.test(scheme)) &&
+    get(':status') + get(':protocol') === ''
+  )
 }
 
 export function toHeaders(fields: readonly Field[]): Headers {

@@ -9,6 +9,7 @@ import type { SocketOptions } from '../sockets/socket-options.ts'
 export interface Http2Host {
   readonly AsyncResource: typeof AsyncResource
   readonly EventEmitter: typeof EventEmitter
+  readonly Promise: PromiseConstructor
   readonly Stream: typeof Stream
   readonly Readable: typeof Readable
   readonly Duplex: typeof Duplex

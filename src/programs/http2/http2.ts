@@ -1,7 +1,9 @@
 // `node:http2` on simulated sockets, for programs and inline nodes. Node's own implementation cannot
 // be used, because it writes its frames from the real event loop.
 
+import type { EventEmitter } from 'node:events'
 import type { Server, Socket } from 'node:net'
+import { promisify } from 'node:util'
 import type { SocketOptions } from '../sockets/socket-options.ts'
 import { connectSecurely } from '../sockets/tls.ts'
 import { createHttp2Error } from './errors.ts'
@@ -40,7 +42,7 @@ export function createHttp2(host: Http2Host): Http2Module {
     Http2ServerResponse: defineResponse(host),
   }
   const Http2Server = defineServer(host, Session)
-  return {
+  const http2: Http2Module = {
     ...classes,
     connect(authority, ...rest) {
       const [options, listener] = parseArguments<ClientOptions>(rest)
@@ -54,6 +56,21 @@ export function createHttp2(host: Http2Host): Http2Module {
     },
     getDefaultSettings: () => ({ ...defaultSettings }),
   }
+  definePromiseForm(http2, host.Promise)
+  return http2
+}
+
+/** Makes `util.promisify(connect)` resolve with the session. */
+export function definePromiseForm(
+  http2: { connect(authority: string, options: never, listener: () => void): EventEmitter },
+  PromiseClass: PromiseConstructor,
+): void {
+  const value = (authority: string, options: never) =>
+    new PromiseClass((resolve, reject) => {
+      const session = http2.connect(authority, options, () => resolve(session.off('error', reject)))
+      session.once('error', reject)
+    })
+  Object.defineProperty(http2.connect, promisify.custom, { value })
 }
 
 function parseArguments<Options>([first, second]: unknown[]): [Options, Listener | undefined] {

@@ -7,6 +7,7 @@ import { queueMicrotask, timers } from '../builtins/timers.ts'
 import { captureCallSites } from '../describe/call-sites.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { nextTick } from '../loop/jobs.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { Server } from '../sockets/server.ts'
 import { connect, Socket } from '../sockets/socket.ts'
 import { grpcPackage, grpcTlsAdvice } from './grpc-package.ts'
@@ -18,6 +19,7 @@ export function createProgramHttp2(): object {
   const host = {
     AsyncResource,
     EventEmitter,
+    Promise: TypedEmulatedPromise,
     Stream: stream,
     Readable: stream.Readable,
     Duplex: stream.Duplex,

@@ -1,7 +1,8 @@
 import type { Duplex, Stream } from 'node:stream'
+import { token } from '../http/header-fields.ts'
 import type { Done } from '../sockets/socket.ts'
-import { createCodedError } from '../system-error.ts'
-import { createHttp2Error } from './errors.ts'
+import { createCodedError, createInvalidArgTypeError } from '../system-error.ts'
+import { createHeaderNameError, createHttp2Error } from './errors.ts'
 import {
   appendHeader,
   copyHeaders,
@@ -29,7 +30,6 @@ const writableProperties = [
 export function defineResponse(host: Http2Host): ResponseClass {
   class Http2ServerResponse extends host.Stream {
     readonly stream: ServerStreamApi
-    statusCode = 200
     statusMessage = ''
     sendDate = true
     writable = true
@@ -37,6 +37,7 @@ export function defineResponse(host: Http2Host): ResponseClass {
     readonly #headers = copyHeaders()
     readonly #trailers = copyHeaders()
     readonly #socket: Duplex
+    #statusCode = 200
     #isClosed = false
 
     constructor(stream: ServerStreamApi) {
@@ -51,6 +52,17 @@ export function defineResponse(host: Http2Host): ResponseClass {
         this.emit('finish')
         this.emit('close')
       })
+    }
+
+    get statusCode(): number {
+      return this.#statusCode
+    }
+
+    set statusCode(given: number) {
+      const status = given | 0
+      if (status < 100 || status > 599) throw createHttp2Error('STATUS_INVALID', status)
+      if (status < 200) throw createHttp2Error('INFO_STATUS_NOT_ALLOWED')
+      this.#statusCode = status
     }
 
     get socket(): Duplex | undefined {
@@ -70,7 +82,7 @@ export function defineResponse(host: Http2Host): ResponseClass {
     }
 
     getHeader(name: string): HeaderValue {
-      return this.#headers[name.toLowerCase()]
+      return this.#headers[normalizeName(name)]
     }
 
     getHeaders(): Headers {
@@ -82,28 +94,30 @@ export function defineResponse(host: Http2Host): ResponseClass {
     }
 
     hasHeader(name: string): boolean {
-      return name.toLowerCase() in this.#headers
+      return normalizeName(name) in this.#headers
     }
 
     setHeader(name: string, value: HeaderValue): void {
       this.#requireUnsentHeaders()
-      // Node.js drops this header of HTTP/1, which frameworks set.
-      if (name.toLowerCase() !== 'connection') this.#headers[name.toLowerCase()] = value
+      const key = checkHeader(name, value)
+      if (this.#admitHeader(key)) this.#headers[key] = value
     }
 
     appendHeader(name: string, value: HeaderValue): void {
       this.#requireUnsentHeaders()
-      appendHeader(this.#headers, name.toLowerCase(), value)
+      const key = checkHeader(name, value)
+      if (this.#admitHeader(key)) appendHeader(this.#headers, key, value)
     }
 
     removeHeader(name: string): void {
       this.#requireUnsentHeaders()
-      if (name.toLowerCase() === 'date') this.sendDate = false
-      delete this.#headers[name.toLowerCase()]
+      const key = normalizeName(name)
+      if (key === 'date') this.sendDate = false
+      else delete this.#headers[key]
     }
 
     setTrailer(name: string, value: HeaderValue): void {
-      this.#trailers[name.toLowerCase()] = value
+      this.#trailers[checkHeader(name, value)] = value
     }
 
     addTrailers(trailers: Headers): void {
@@ -117,7 +131,7 @@ export function defineResponse(host: Http2Host): ResponseClass {
       this.#requireUnsentHeaders()
       const headers = copyHeaders(rest.find((it) => typeof it === 'object') as GivenHeaders)
       for (const [name, value] of Object.entries(headers)) this.setHeader(name, value)
-      this.statusCode = status
+      this.#statusCode = status
       const options = { endStream, sendDate, waitForTrailers: true }
       stream.respond({ ...this.#headers, ':status': status }, options)
       return this
@@ -175,6 +189,12 @@ export function defineResponse(host: Http2Host): ResponseClass {
       this.stream.setTimeout(delay, callback)
     }
 
+    #admitHeader(name: string): boolean {
+      if (!token.test(name)) this.destroy(createHeaderNameError(name))
+      // Node.js drops this header of HTTP/1, which frameworks set.
+      return name !== 'connection'
+    }
+
     #requireUnsentHeaders(): void {
       if (this.headersSent) throw createHttp2Error('HEADERS_SENT')
     }
@@ -184,6 +204,21 @@ export function defineResponse(host: Http2Host): ResponseClass {
   const refused = ['createPushResponse', 'writeContinue', 'writeEarlyHints']
   refuseMethods(host, Http2ServerResponse, refused)
   return Http2ServerResponse
+}
+
+function normalizeName(name: string): string {
+  if (typeof name !== 'string') throw createInvalidArgTypeError('name', 'string', name)
+  return name.trim().toLowerCase()
+}
+
+/** Follows `assertValidHeader` in Node's `internal/http2/compat`. Returns the normalized name. */
+function checkHeader(given: string, value: unknown): string {
+  const name = normalizeName(given)
+  if (name === '' || name.includes(' ')) throw createHeaderNameError(name)
+  if (name.startsWith(':')) throw createHttp2Error('PSEUDOHEADER_NOT_ALLOWED')
+  if (value === undefined || value === null)
+    throw createHttp2Error('INVALID_HEADER_VALUE', `"${value}" for header "${name}"`)
+  return name
 }
 
 function forwardWritableProperties(prototype: object): void {

@@ -23,6 +23,7 @@ export type SettingsCallback = (error: null, settings: Settings, duration: numbe
 export interface SessionOptions {
   readonly settings?: Partial<Settings>
   readonly maxOutstandingPings?: number
+  readonly peerMaxConcurrentStreams?: number
 }
 
 interface SessionSetup {
@@ -36,6 +37,8 @@ interface SessionSetup {
 export const pingLength = 8
 
 const defaultOutstandingPingsMax = 10
+
+const defaultPeerStreamsMax = 100
 
 const methodsWithoutBody = ['GET', 'HEAD', 'DELETE']
 
@@ -69,7 +72,11 @@ export class Session implements StreamOwner {
     this.api = api
     this.socket = socket
     this.isServer = setup.isServer
-    this.idleTimer = new IdleTimer(host, api)
+    this.idleTimer = new IdleTimer(host, api, {
+      isWriteAdvancing: () =>
+        [...this.streams].some(({ isWriting }) => isWriting) && this.connection!.takeProgress(),
+      noteActivity: () => this.noteActivity(),
+    })
     socket.on('error', (error) => this.handleSocketError(error))
     socket.on('close', () => this.handleSocketClose())
     if (socket.connecting) socket.once('connect', () => this.start())
@@ -96,7 +103,7 @@ export class Session implements StreamOwner {
 
   request(headers: Headers, { endStream, waitForTrailers, signal }: StreamOptions): Stream {
     if (this.isClosed) throw createHttp2Error('GOAWAY_SESSION')
-    const fields = toFields(headers)
+    const fields = toFields(headers, 'request')
     const isLast = endStream ?? methodsWithoutBody.includes(`${headers[':method']}`)
     const stream = this.createStream()
     const { api } = stream
@@ -193,7 +200,9 @@ export class Session implements StreamOwner {
         onActivity: () => this.noteActivity(),
         onError: (error) => this.destroy(error),
       })
-      this.sendSettings({ ...this.setup.options.settings })
+      const { settings, peerMaxConcurrentStreams = defaultPeerStreamsMax } = this.setup.options
+      this.connection.assumeStreamLimit(peerMaxConcurrentStreams)
+      this.sendSettings({ ...settings })
       for (const proceed of this.deferred.splice(0)) proceed(this.connection)
     }
     host.nextTick(() => api.emit('connect', api, socket))
@@ -234,11 +243,19 @@ export class Session implements StreamOwner {
     // Node.js does not report a write that fails; the socket's closing ends the session.
     if (error.code === 'EPIPE') return
     // A peer that has announced its end may reset the connection.
-    this.destroy(error.code === 'ECONNRESET' && this.receivedGoaway ? undefined : error)
+    const isExpected = error.code === 'ECONNRESET' && this.receivedGoaway !== undefined
+    if (isExpected) this.detachCompleteStreams()
+    this.destroy(isExpected ? undefined : error)
+  }
+
+  /** After a graceful close, their unread data outlasts the connection. */
+  private detachCompleteStreams(): void {
+    for (const stream of this.streams) if (stream.isComplete) this.streams.delete(stream)
   }
 
   private handleSocketClose(): void {
     if (this.isDestroyed) return
+    if (this.isClosed) this.detachCompleteStreams()
     for (const stream of this.streams) stream.close(errorCodes.cancel)
     this.isClosed = true
     const error = this.connection

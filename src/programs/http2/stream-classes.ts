@@ -151,11 +151,11 @@ function defineServerStream(
       stream.requireOpen()
       if (this.headersSent) throw createHttp2Error('HEADERS_SENT')
       const headers = copyHeaders(given)
-      const status = Number(headers[':status']) || 200
+      const status = Number(headers[':status']) | 0 || 200
       if (status < 200 || status > 599) throw createHttp2Error('STATUS_INVALID', status)
       headers[':status'] = status
       if (options.sendDate !== false) headers.date ??= new Date(host.now()).toUTCString()
-      const fields = toFields(headers)
+      const fields = toFields(headers, 'response')
       const isLast = options.endStream || this.headRequest || statusesWithoutBody.includes(status)
       stream.sentHeaders = headers
       if (options.waitForTrailers && !isLast) stream.trailers = 'later'

@@ -54,13 +54,27 @@ export class Stream {
     this.host = host
     this.owner = owner
     this.api = api
-    this.idleTimer = new IdleTimer(host, api)
+    this.idleTimer = new IdleTimer(host, api, {
+      isWriteAdvancing: () => this.isWriting && this.connection!.takeProgress(),
+      noteActivity: () => this.noteActivity(),
+    })
     this.scope = new host.AsyncResource('Http2Stream')
     this.setReadingAhead(false)
     api.cork()
     api.on('pause', () => {
       if (this.state) this.state.isReading = false
     })
+  }
+
+  get isWriting(): boolean {
+    return Boolean(this.state?.write)
+  }
+
+  /** Whether both sides have ended it without an error. Its data may still be unread. */
+  get isComplete(): boolean {
+    return (
+      this.isClosed && this.resetCode === errorCodes.none && this.state?.hasReceivedEnd === true
+    )
   }
 
   /** @param onHeaders Receives the first headers, those of the request or response. */
@@ -128,7 +142,7 @@ export class Stream {
     if (this.sentTrailers) throw createHttp2Error('TRAILERS_ALREADY_SENT')
     if (this.trailers !== 'wanted') throw createHttp2Error('TRAILERS_NOT_READY')
     const headers = copyHeaders(given)
-    const fields = toFields(headers)
+    const fields = toFields(headers, 'trailers')
     this.sentTrailers = headers
     this.trailers = 'none'
     this.connection!.sendTrailers(this.state!, fields)

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process'
 import dns from 'node:dns'
 import { once } from 'node:events'
 import http2 from 'node:http2'
@@ -7,9 +6,10 @@ import { text } from 'node:stream/consumers'
 import { ms, partition, serviceFaults } from 'lightcone'
 import { type Sim, simulated } from 'lightcone/inline'
 import { describe, expect, it } from 'vitest'
-import { probes } from '../../programs/http2/probes.mjs'
+import { edgeProbes, probes } from '../../programs/http2/probes.mjs'
 import { inlineProgram } from '../../programs/inline-programs.ts'
 import { catchFailure, runOnce } from '../run-once.ts'
+import { expectSameAsNode } from '../same-as-node.ts'
 
 const serveEcho = (port = 80) =>
   http2
@@ -21,24 +21,13 @@ const post = (session: http2.ClientHttp2Session, body: string) =>
   text(session.request({ ':method': 'POST', ':path': '/orders/17' }).end(body))
 
 it('the probes log the same in an inline node as in Node.js', { tags: 'slow' }, async () => {
-  const real = execFileSync(process.execPath, ['test/programs/http2/http2.node.mjs'], {
-    encoding: 'utf8',
-  })
-  let lines: string[] = []
-  const [run] = await runOnce(async () => {
-    lines = []
-    for (const [name, probe] of Object.entries<(log: unknown) => unknown>(probes)) {
-      const seen: unknown[] = []
-      const log = (...what: unknown[]) => {
-        seen.push(what.length === 1 ? what[0] : what)
-      }
-      seen.push(await probe(log))
-      lines.push(`${name}: ${JSON.stringify(seen)}`)
-    }
-  })
-  expect(lines).toEqual(real.trimEnd().split('\n'))
+  const run = await expectSameAsNode(probes, 'test/programs/http2/http2.node.mjs')
   // The streams of Node.js differ between its versions, but the run must not.
-  expect(run!.hash).toBe('aebec05a39a082c7')
+  expect(run.hash).toBe('aebec05a39a082c7')
+})
+
+it('limits and invalid input have the same effects as in Node.js', { tags: 'slow' }, async () => {
+  await expectSameAsNode(edgeProbes, 'test/programs/http2/edges.node.mjs')
 })
 
 it('a client with TLS reaches a plain server, also on port 80', () =>

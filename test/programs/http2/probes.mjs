@@ -4,6 +4,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import http from 'node:http'
 import http2 from 'node:http2'
 import net from 'node:net'
+import { promisify } from 'node:util'
 import { event, failure, host, listening } from '../cases.mjs'
 
 const { NGHTTP2_CANCEL, NGHTTP2_ENHANCE_YOUR_CALM, NGHTTP2_INTERNAL_ERROR } = http2.constants
@@ -93,6 +94,159 @@ const keepOpen = interrupt(() => {})
 const withoutEnd = (peer, probe) => async () => {
   const events = await probe()
   return { ...events, [peer]: events[peer].filter((it) => it !== 'end') }
+}
+
+/** Resolves with the body of a response, or with the code of its reset. */
+const readBody = (stream) =>
+  trace(stream).then((events) => events.at(-1).rstCode || events.at(-1).body)
+
+/** Sends requests before the server's settings have arrived, and counts those that it serves. */
+const burst = (count, maxConcurrentStreams, options) => async () => {
+  const server = http2.createServer({ settings: { maxConcurrentStreams } })
+  server.on('stream', (stream) => setTimeout(() => stream.end('ok'), 20))
+  const client = http2.connect(`http://${host}:${await listening(server)}`, options)
+  const bodies = await Promise.all(Array.from({ length: count }, () => readBody(client.request())))
+  client.close()
+  server.close()
+  return bodies.filter((body) => body === 'ok').length
+}
+
+/** Reads a complete response only after the server has ended the session. */
+const readLate = (end) => () =>
+  withSession(async (client, server, peer) => {
+    server.on('stream', (stream) => stream.end('complete'))
+    const stream = client.request()
+    await event(stream, 'response')
+    await sleep(50)
+    end(peer)
+    await sleep(100)
+    return readBody(stream)
+  })
+
+/** Uploads to a server that reads a kilobyte in each ms, or nothing. */
+const upload = (isRead, selectOwner) => () =>
+  withSession((client, server) => {
+    server.on('request', async (request, response) => {
+      if (!isRead) return
+      for await (const chunk of request) await sleep(chunk.length / 1_000)
+      response.end('ok')
+    })
+    const stream = client.request(post).end(Buffer.alloc(1_200_000))
+    const timeout = new Promise((resolve) => selectOwner(stream, client).setTimeout(500, resolve))
+    return Promise.race([readBody(stream), timeout.then(() => 'timeout')])
+  })
+
+const describeError = (call) => {
+  try {
+    return call() && 'nothing'
+  } catch ({ name, code, message }) {
+    return [name, code, message]
+  }
+}
+
+/** These probes show how Node.js treats limits, invalid input and rare uses. */
+export const edgeProbes = {
+  'a complete response outlasts a graceful close': readLate((peer) => peer.close()),
+  'a complete response outlasts a GOAWAY without an error': readLate((peer) => peer.destroy()),
+  'a client assumes a limit of 100 streams': burst(120, 100),
+  'a client assumes the given limit': burst(5, 2, { peerMaxConcurrentStreams: 2 }),
+  'a client exceeds a lower limit': burst(5, 2),
+  "the peer's settings end the assumed limit": () =>
+    withSession(
+      async (client, server) => {
+        const streams = []
+        server.on('stream', (stream) => {
+          if (streams.push(stream) === 3) for (const each of streams) each.end('ok')
+        })
+        return Promise.all([1, 2, 3].map(() => readBody(client.request())))
+      },
+      { clientOptions: { peerMaxConcurrentStreams: 1 } },
+    ),
+  'a stream is not idle while its write advances': upload(true, (stream) => stream),
+  'a session is not idle while a write advances': upload(true, (_, client) => client),
+  'a stalled write times out': upload(false, (stream) => stream),
+  'a response checks its status and headers': respondTo((request, response, log) => {
+    for (const status of ['ECONNRESET', undefined, 99, 100, 199, 600, '404.5'])
+      log(describeError(() => (response.statusCode = status)))
+    for (const method of ['setHeader', 'appendHeader', 'setTrailer'])
+      for (const field of [
+        ['a', undefined],
+        ['a', null],
+        ['a b', 1],
+        ['', 1],
+        [':path', '/'],
+      ])
+        log(describeError(() => response[method](...field)))
+    log(describeError(() => response.setHeader(1, 1))[1])
+    log(describeError(() => response.writeHead(404, { a: undefined })))
+    log(describeError(() => response.writeHead(404, request.headers)))
+    response.setHeader(' Padded ', 'a')
+    response.end(`${response.statusCode} ${response.getHeader('padded ')}`)
+  }, get),
+  'each block has its own pseudo-headers': (log) =>
+    withSession(async (client, server) => {
+      for (const headers of [{ ':other': 1 }, { te: 'gzip' }])
+        log(describeError(() => client.request(headers)))
+      const request = client.request({ te: 'trailers' }).resume()
+      const stream = await event(server, 'stream')
+      log(describeError(() => stream.respond({ ':path': '/' })))
+      stream.respond({ ':status': 201.5 }, { waitForTrailers: true })
+      await event(stream.end(), 'wantTrailers')
+      log(describeError(() => stream.sendTrailers({ ':status': 200 })))
+      stream.sendTrailers({})
+      await event(request, 'close')
+      return stream.sentHeaders[':status']
+    }),
+  /** Recent releases of Node.js also end the session, so each request has its own. */
+  async 'a malformed request is reset'(log) {
+    const paths = ['/a b', '', 'a', '*', '/a\tb', '/a\nb', '/é', '/日', '/a?b#c', '//']
+    for (const headers of [
+      ...paths.map((path) => ({ ':path': path })),
+      { ':path': '*', ':method': 'OPTIONS' },
+      { ':path': 'a', ':scheme': 'other' },
+      { ':method': 'G T' },
+      { ':scheme': '1' },
+      { ':authority': 'a b' },
+      { ':authority': 'a/b' },
+      { ':authority': '[::1]:80' },
+      { host: 'a' },
+      { ':status': 200 },
+    ])
+      await withSession(async (client, server) => {
+        server.on('stream', (stream) => stream.end('served'))
+        client.on('error', () => {})
+        log(headers, await readBody(client.request(headers, { endStream: true })))
+      })
+  },
+  'a header with an invalid value is dropped': (log) =>
+    withSession(async (client, server) => {
+      server.on('stream', (stream, { token }) => stream.end(`${token}`))
+      for (const token of ['Bearer ', ' a', 'a\t', 'a b', '', 'a\nb', '日'])
+        log(await readBody(client.request({ token })))
+    }),
+  async 'a server takes a socket that a router has paused'() {
+    const server = http2.createServer((_, response) => response.end('routed'))
+    const router = net.createServer((socket) =>
+      socket.once('data', (start) => {
+        socket.pause().unshift(start)
+        server.emit('connection', socket)
+      }),
+    )
+    const client = http2.connect(`http://${host}:${await listening(router)}`)
+    const body = await readBody(client.request())
+    client.close()
+    router.close()
+    return body
+  },
+  async 'connect has a promise form'() {
+    const server = http2.createServer((_, response) => response.end('ok'))
+    const url = `http://${host}:${await listening(server)}`
+    const client = await promisify(http2.connect)(url)
+    const body = await readBody(client.request())
+    client.close()
+    await new Promise((resolve) => server.close(resolve))
+    return [body, await failure(() => promisify(http2.connect)(url))]
+  },
 }
 
 export const probes = {
