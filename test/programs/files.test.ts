@@ -100,6 +100,7 @@ describe('the option flush', { tags: 'slow' }, () => {
     [`${keptOpen}.end('new')`, false],
     [`${keptOpen}.end('new').close(${exit})`, true],
     [`const file = ${keptOpen}; file.write('new'); file.close(${exit})`, true],
+    [useHandle(`file.createWriteStream({ flush: true }).end('new').on('finish', ${exit})`), false],
     [useHandle(`file.createWriteStream({ flush: true }).end('new').on('close', ${exit})`), true],
     [
       useHandle(

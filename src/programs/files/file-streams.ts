@@ -2,7 +2,6 @@
 
 import type { Duplex } from 'node:stream'
 import { inherits } from 'node:util'
-import { isObject } from '../../simulator/data/kind.ts'
 import type { Callback } from '../builtins/callbacks.ts'
 import { stream } from '../builtins/streams.ts'
 import { currentProcess } from '../emulated-process.ts'
@@ -13,8 +12,17 @@ import { normalizeOptions } from './content-operations.ts'
 import { callWithCallback } from './dispatch.ts'
 import type { Path } from './open-files.ts'
 
+/** The key of the streams that use a `FileHandle`. It stays open until they have closed. */
+export const openStreams: unique symbol = Symbol('openStreams')
+
+export interface StreamOwner {
+  readonly fd: number
+  readonly [openStreams]: Set<{ close(): void }>
+  close(): Promise<unknown>
+}
+
 interface Options {
-  readonly fd?: number | { readonly fd: number; close(): Promise<unknown> }
+  readonly fd?: number | StreamOwner
   readonly flags?: string
   readonly mode?: number
   readonly start?: number
@@ -32,6 +40,7 @@ interface FileStream extends Duplex {
   pending: boolean
   bytesRead: number
   bytesWritten: number
+  close(): void
 }
 
 function initializeStream(
@@ -57,6 +66,7 @@ function initializeStream(
   Reflect.apply(Class as () => void, fileStream, [
     { ...defaults, ...options, autoDestroy: autoClose },
   ])
+  if (typeof fd === 'object') fd?.[openStreams].add(fileStream)
   return fileStream
 }
 
@@ -102,14 +112,16 @@ const commonMethods = {
     const { fd, options } = this
     this.fd = null
     if (fd === null) done(error)
-    else if (options.fd && typeof options.fd === 'object')
+    else if (options.fd && typeof options.fd === 'object') {
+      options.fd[openStreams].delete(this)
       options.fd.close().then(() => done(error), done)
-    else callWithCallback('close', [fd], (closeError) => done(error ?? closeError))
+    } else callWithCallback('close', [fd], (closeError) => done(error ?? closeError))
   },
   close(this: FileStream, callback: () => void = () => {}): void {
     stream.finished(this, () => callback())
     if (this.writable) this.end(() => this.destroy())
     else if (!this.writableEnded || this.writableFinished) this.destroy()
+    else this.once('finish', () => this.destroy())
   },
 }
 
@@ -148,15 +160,9 @@ function writeAll(fileStream: FileStream, chunks: Buffer[], done: Callback): voi
   })
 }
 
-/**
- * Whether this is a file's stream that syncs when it closes the file, after `finish`, as one with
- * `flush` does in Node. That of a `FileHandle` syncs earlier here, since closing the handle does
- * not wait for its stream.
- */
+/** Whether this is a file's stream with `flush`, which syncs as it closes the file, after `finish`. */
 export function syncsOnClose(target: object): boolean {
-  if (!(target instanceof WriteStream)) return false
-  const { flush = false, fd } = (target as FileStream).options
-  return flush && !isObject(fd)
+  return target instanceof WriteStream && (target as FileStream).options.flush === true
 }
 
 Object.assign(WriteStream.prototype, commonMethods, {
@@ -169,8 +175,7 @@ Object.assign(WriteStream.prototype, commonMethods, {
     )
   },
   _final(this: FileStream, done: Callback): void {
-    if (this.options.flush && !syncsOnClose(this)) callWithCallback('fsync', [this.fd], done)
-    else done(null)
+    done(null)
   },
   _destroy(this: FileStream, error: unknown, done: Callback): void {
     const close = (syncError?: unknown) =>

@@ -8,7 +8,12 @@ import { share } from '../realm/patches.ts'
 import { chunkedWrites } from './chunked-writes.ts'
 import { callWithPromise, type FsOperation, fsOperations } from './dispatch.ts'
 import { fileConstants } from './file-constants.ts'
-import { createReadStream, createWriteStream } from './file-streams.ts'
+import {
+  createReadStream,
+  createWriteStream,
+  openStreams,
+  type StreamOwner,
+} from './file-streams.ts'
 
 const operations = { ...fsOperations, ...chunkedWrites } as Record<string, FsOperation>
 
@@ -16,8 +21,12 @@ function callOperation(name: string, args: unknown[]): Promise<unknown> {
   return callWithPromise(name, args, operations[name])
 }
 
-class FileHandle extends EventEmitter {
+class FileHandle extends EventEmitter implements StreamOwner {
   fd: number
+  readonly #streams: StreamOwner[typeof openStreams] = new Set()
+  /** The result of a `close` that waits for the streams. */
+  #closing: Promise<unknown> | undefined
+  #finishClosing: ((closed: Promise<unknown>) => void) | undefined
   readonly #inFlight = new Set<Promise<unknown>>()
 
   static {
@@ -47,14 +56,33 @@ class FileHandle extends EventEmitter {
     this.fd = fd
   }
 
-  /** Waits for pending operations before closing. */
+  get [openStreams](): StreamOwner[typeof openStreams] {
+    return this.#streams
+  }
+
+  /** Closes its streams, and waits for them and for pending operations before closing. */
   close(): Promise<unknown> {
+    if (this.#streams.size > 0) return this.#closing ?? this.#closeStreams()
     const { fd } = this
     this.fd = -1
-    if (fd >= 0) this.emit('close')
-    return TypedEmulatedPromise.allSettled(this.#inFlight).then(() =>
+    if (fd >= 0 && this.#closing === undefined) this.emit('close')
+    const closed = TypedEmulatedPromise.allSettled(this.#inFlight).then(() =>
       fd < 0 ? undefined : callWithPromise('close', [fd]),
     )
+    if (this.#finishClosing === undefined) return closed
+    this.#finishClosing(closed)
+    // As in Node.js, the last stream emits `close` without waiting.
+    return TypedEmulatedPromise.resolve()
+  }
+
+  /** The last of them calls `close` again. */
+  #closeStreams(): Promise<unknown> {
+    this.#closing = new TypedEmulatedPromise((resolve) => {
+      this.#finishClosing = resolve
+    })
+    for (const stream of this.#streams) stream.close()
+    this.emit('close')
+    return this.#closing
   }
 
   createReadStream(options?: object): NodeJS.ReadableStream {

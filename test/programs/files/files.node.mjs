@@ -221,6 +221,32 @@ await each({
       (await event(fs.createReadStream('none'), 'error')).code,
     ]
   },
+  async 'a handle closes its streams, and waits for them'(see) {
+    for (const options of [{}, { flush: true }, { autoClose: false }]) {
+      const handle = await files.open('handled', 'w')
+      const target = handle.createWriteStream(options)
+      for (const name of ['finish', 'close', 'error']) target.on(name, () => see(name))
+      const closed = event(target, 'close')
+      target.write('a')
+      target.write('b')
+      await handle.close()
+      see(handle.fd, read('handled'))
+      await closed
+    }
+    const handle = await files.open('handled')
+    const source = handle.createReadStream()
+    await handle.close()
+    return [source.destroyed, handle.fd]
+  },
+  async 'the stream of a handle syncs after finish'(see) {
+    const handle = await files.open('handled', 'w')
+    const target = handle.createWriteStream({ flush: true })
+    await event(target.end('a'), 'finish')
+    await new Promise(process.nextTick)
+    see(handle.fd >= 0)
+    await event(target, 'close')
+    return handle.fd
+  },
   async 'a read stream has its range'(see) {
     fs.writeFileSync('range', 'abcdef')
     for (const range of [{ start: 2, end: 4 }, { start: 2 }, undefined]) {
