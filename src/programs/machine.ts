@@ -3,6 +3,8 @@ export const gibibyte = 1_073_741_824
 /** The home folder of programs, which is also their default working directory. */
 export const home = '/data'
 
+export const execPath = '/usr/bin/node'
+
 /** The size and load that `node:os` reports to programs and async nodes: one idle core. */
 export const machine = {
   loadavg: () => [0, 0, 0],

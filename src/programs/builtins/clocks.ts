@@ -5,6 +5,7 @@
 import { defineUtcMethods, parseInUtc, toUtcArgument } from '../../simulator/data/dates.ts'
 import { epoch } from '../../simulator/kernel/epoch.ts'
 import { currentProcess, isInProcess, perProcess } from '../emulated-process.ts'
+import { defineZonedMethods, fromLocalTime } from '../realm/time-zone.ts'
 
 const NodeDate = Date
 
@@ -28,16 +29,17 @@ export function hrtime([seconds, nanos]: readonly [number, number] = [0, 0]): [n
 hrtime.bigint = (): bigint => BigInt(currentProcess().countClockRead().steadyNow) * 1_000n
 
 function parse(value: unknown): number {
-  return parseInUtc(value, NodeDate.parse)
+  return parseInUtc(value, NodeDate.parse, fromLocalTime)
 }
 
-/** A `Date` whose local time zone is UTC and whose default locale is en-US. */
-class UtcDate extends NodeDate {}
-Object.defineProperty(UtcDate, 'name', { value: 'Date' })
-defineUtcMethods(UtcDate.prototype)
+/** A `Date` whose local time zone is the program's and whose default locale is en-US. */
+class ProgramDate extends NodeDate {}
+Object.defineProperty(ProgramDate, 'name', { value: 'Date' })
+defineUtcMethods(ProgramDate.prototype)
+defineZonedMethods(ProgramDate.prototype)
 
 export function createDate(time: number): Date {
-  return new UtcDate(time)
+  return new ProgramDate(time)
 }
 
 /** Each process has its own `Date`, because programs may replace `Date.now`. */
@@ -46,11 +48,11 @@ export const getDateClass = perProcess(() => {
     if (new.target === undefined) return createDate(now()).toString()
     return Reflect.construct(
       NodeDate,
-      [args.length === 0 ? now() : toUtcArgument(args, NodeDate)],
-      new.target === ProcessDate ? UtcDate : new.target,
+      [args.length === 0 ? now() : toUtcArgument(args, NodeDate, fromLocalTime)],
+      new.target === ProcessDate ? ProgramDate : new.target,
     )
   }
-  ProcessDate.prototype = UtcDate.prototype
+  ProcessDate.prototype = ProgramDate.prototype
   return Object.defineProperties(Object.assign(ProcessDate, { now, parse, UTC: NodeDate.UTC }), {
     name: { value: 'Date' },
     // `structuredClone` creates native dates, which must also pass `instanceof`.
@@ -66,7 +68,7 @@ export const getDateClass = perProcess(() => {
 })
 
 // Cloning libraries detect dates with `value.constructor === Date`.
-Object.defineProperty(UtcDate.prototype, 'constructor', {
+Object.defineProperty(ProgramDate.prototype, 'constructor', {
   get: () => (isInProcess() ? getDateClass() : Date),
   set(value) {
     Object.defineProperty(this, 'constructor', { value, writable: true, configurable: true })

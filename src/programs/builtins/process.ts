@@ -5,7 +5,6 @@ import { constants } from 'node:os'
 import { posix } from 'node:path'
 import { format, getSystemErrorName, parseEnv } from 'node:util'
 import { fromKeys } from '../../simulator/data/collections.ts'
-import { noteCredentials } from '../../simulator/trace/credentials.ts'
 import { loadAddon } from '../addons/native-addons.ts'
 import {
   currentProcess,
@@ -19,11 +18,11 @@ import { getOpenFiles } from '../files/open-files.ts'
 import type { LaunchConfig } from '../launch.ts'
 import type { Handle } from '../loop/handle-ref.ts'
 import { nextTick } from '../loop/jobs.ts'
-import { gibibyte, home, machine } from '../machine.ts'
+import { execPath, gibibyte, home, machine } from '../machine.ts'
 import { share } from '../realm/patches.ts'
 import { listInterfaces } from '../sockets/addresses.ts'
 import { createFileError, createSocketError } from '../system-error.ts'
-import { createVariables } from '../variables.ts'
+import { getEnvironment } from '../variables.ts'
 import { hrtime, uptime } from './clocks.ts'
 import { EventEmitter } from './events.ts'
 import { refuseMember, SKIP_ADVICE } from './missing-members.ts'
@@ -31,7 +30,6 @@ import { getOutput, getStderr, getStdin, getStdout } from './standard-streams.ts
 import { types } from './util-types.ts'
 
 const UID = 1_000
-const execPath = '/usr/bin/node'
 
 /** Programs branch on the version, so by default it does not depend on the real one. */
 export function getNodeVersion({ nodeVersion = '20.19.0' }: LaunchConfig): string {
@@ -187,7 +185,7 @@ export const processPrototype = {
 share(processPrototype)
 
 export const getProcess = perProcess((owner): NonNullable<EmulatedProcess['emitter']> => {
-  const { args = [], entry, nodeVersion, cwd, workingDirectory } = owner.launch
+  const { args = [], entry, nodeVersion } = owner.launch
   const { id } = owner.host
   const processObject = Object.create(processPrototype)
   Reflect.apply(EventEmitter, processObject, [])
@@ -203,17 +201,7 @@ export const getProcess = perProcess((owner): NonNullable<EmulatedProcess['emitt
   const isRealVersion = nodeVersion !== undefined && node === process.versions.node
   processObject.versions = isRealVersion ? { ...process.versions } : { node, ...componentVersions }
   if (!entry.compiled.isModule) processObject.mainModule = owner.modules?.main
-  const variables = createVariables(owner.launch, id)
-  noteCredentials(() => ({ settings: variables }))
-  processObject.env = new Proxy(
-    {
-      HOSTNAME: id,
-      HOME: home,
-      ...(cwd !== undefined && { PWD: workingDirectory, PATH: posix.dirname(execPath) }),
-      ...variables,
-    },
-    { set: (target, name, value) => Reflect.set(target, name, String(value)) },
-  )
+  processObject.env = getEnvironment()
   owner.emitter = processObject
   return processObject
 })

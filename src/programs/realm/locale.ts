@@ -2,6 +2,7 @@
 
 import { createDate, now } from '../builtins/clocks.ts'
 import { currentProcess } from '../emulated-process.ts'
+import { findTimeZone } from './time-zone.ts'
 
 /**
  * Fills in the locale argument at `localeIndex`, so that a call never falls back to the real
@@ -16,7 +17,7 @@ export function inLocale(localeIndex: number, ...args: unknown[]): unknown[] {
   return args
 }
 
-/** Creates a formatter that defaults to UTC and to the node's current time. */
+/** Creates a formatter that defaults to the program's zone and to the node's current time. */
 function createDateTimeFormat(
   Class: typeof Intl.DateTimeFormat,
   [locales, options]: unknown[],
@@ -24,7 +25,10 @@ function createDateTimeFormat(
 ): object {
   const format = Reflect.construct(
     Class,
-    [locales, { ...Object(options), timeZone: Object(options).timeZone ?? 'UTC' }],
+    [
+      locales,
+      { ...Object(options), timeZone: Object(options).timeZone ?? findTimeZone()?.name ?? 'UTC' },
+    ],
     target,
   )
   for (const name of ['format', 'formatToParts'] as const) {
@@ -34,7 +38,7 @@ function createDateTimeFormat(
   return format
 }
 
-/** An `Intl` that defaults to UTC and en-US. */
+/** An `Intl` that defaults to the program's zone and en-US. */
 export const intl = Object.create(Intl)
 
 for (const name of Object.getOwnPropertyNames(Intl)) {
@@ -48,8 +52,8 @@ for (const name of Object.getOwnPropertyNames(Intl)) {
 }
 
 /**
- * Wraps a native cloning function so that the dates in its result use UTC instead of the real
- * machine's time zone.
+ * Wraps a native cloning function so that the dates in its result use the program's time zone
+ * instead of the real machine's.
  */
 export function withUtcDates(copy: (...args: never[]) => unknown): typeof copy {
   return (...args) => {

@@ -5,8 +5,17 @@ export function createDate(time: number): object {
   return new Date(time)
 }
 
+/** Takes the instant that a time without a zone would be in UTC, and returns the actual one. */
+type LocalTimeResolver = (time: number) => number
+
+const inUtc: LocalTimeResolver = (time) => time
+
 /** The native `parse`, except that a time without a zone is read as UTC. */
-export function parseInUtc(value: unknown, parse: (text: string) => number): number {
+export function parseInUtc(
+  value: unknown,
+  parse: (text: string) => number,
+  resolve = inUtc,
+): number {
   const text = String(value).trim()
   if (
     /^[+-]?\d{4,6}(-\d\d){0,2}$|(\dZ|:\d\d(\.\d+)? ?[+-]\d\d:?\d\d)$|\b(GMT|UTC?|[ECMP][SD]T)\b/i.test(
@@ -14,16 +23,17 @@ export function parseInUtc(value: unknown, parse: (text: string) => number): num
     )
   )
     return parse(text)
-  return parse(/\dT\d/.test(text) ? `${text}Z` : `${text} UTC`)
+  return resolve(parse(/\dT\d/.test(text) ? `${text}Z` : `${text} UTC`))
 }
 
 /** Turns one or more arguments of `new Date` into one that means the same in UTC. */
 export function toUtcArgument(
   args: readonly unknown[],
   native: Pick<DateConstructor, 'parse' | 'UTC'>,
+  resolve = inUtc,
 ): unknown {
-  if (args.length > 1) return Reflect.apply(native.UTC, null, args)
-  return typeof args[0] === 'string' ? parseInUtc(args[0], native.parse) : args[0]
+  if (args.length > 1) return resolve(Reflect.apply(native.UTC, null, args))
+  return typeof args[0] === 'string' ? parseInUtc(args[0], native.parse, resolve) : args[0]
 }
 
 /** Makes UTC the local time zone, and en-US the default locale, of the dates with this prototype. */
