@@ -23,8 +23,8 @@ function fill<Target extends Bytes>(random: Random, target: Target, offset = 0, 
   return target
 }
 
-export const drawBytes = (node: Incarnation, size: number): Buffer =>
-  fill(node.run.getByteStream(node.name), Buffer.alloc(size))
+export const drawBytes = (node: Incarnation, size: number, stream = node.name): Buffer =>
+  fill(node.run.getByteStream(stream), Buffer.alloc(size))
 
 const randomUUID = (node: Incarnation) => formatUuid(drawBytes(node, 16))
 

@@ -1,10 +1,12 @@
-// Refuses a node's writes to a real SQLite file. They bypass `fs`, and every run would repeat them.
+// Wraps the real SQLite libraries. It refuses a node's writes to a real file, which bypass `fs` and
+// which every run would repeat, and passes each statement through `VirtualTime`.
 
 import { existsSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { libraryRequire } from '../../compiler/files.ts'
 import { sqliteErrors } from '../../programs/sqlite/engine.ts'
 import { parseLocation } from '../../programs/sqlite/locations.ts'
+import { adaptAddonDatabase, adaptDatabaseSync } from '../../programs/sqlite/native-connections.ts'
 import {
   findRefusal,
   isQuery,
@@ -13,12 +15,13 @@ import {
   splitScript,
   TRANSACTION_VERBS,
 } from '../../programs/sqlite/statements.ts'
-import { fromKeys, getOrCreate } from '../../simulator/data/collections.ts'
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
 import { runOutsideNodes } from '../run/ownership.ts'
 import { isInFinishHook } from '../run/run-ending.ts'
 import { withoutWarnings } from '../without-warnings.ts'
 import { syncPrefixedExports } from './builtin-modules.ts'
+import { VirtualTime } from './sqlite-time.ts'
 import { type VirtualFunction, wrap, wrapFunctions } from './wrappers.ts'
 
 /** The members that either library has. */
@@ -142,27 +145,45 @@ function findPath(location: unknown): string | null {
   return /\b(mode=(memory|ro|rw)|vfs=memdb)\b/.test(parameters) ? null : path
 }
 
-function guardMethod(name: string): VirtualFunction {
-  return (node, _args, callOriginal, statement: RealStatement) => {
-    const database = databases.get(statement) ?? statement.database
-    const sql = statement.source ?? statement.sourceSQL
-    return guard(node, { database, sql, isLazy: name === 'iterate' }, callOriginal)
-  }
-}
-
-function guardTag(name: string): VirtualFunction {
-  return (node, [parts]: unknown[], callOriginal, { db }: { db: RealDatabase }) => {
-    const sql = Array.isArray(parts) ? parts.join('?') : undefined
-    return guard(node, { database: db, sql, isLazy: name === 'iterate' }, callOriginal)
-  }
-}
-
 const EXECUTING_METHODS = ['run', 'get', 'all', 'iterate']
 
-function wrapPrototypes(database: object, statement: object): void {
+/** Wraps a method that executes one statement, or as `exec` all those of its first argument. */
+function wrapExecution(
+  time: VirtualTime,
+  owner: object,
+  name: string,
+  describe: (self: never, args: unknown[]) => SqlCall,
+): void {
+  wrap(owner, name, {
+    apply(original, self, args) {
+      const call = describe(self as never, args)
+      const { database, sql } = call
+      const execute = (given = args) => Reflect.apply(original, self, given)
+      const run = () => {
+        if (database === undefined || typeof sql !== 'string') return execute()
+        return name === 'exec'
+          ? time.runScript(database, sql, (part) => execute([part]))
+          : time.runStatement(database, sql, execute)
+      }
+      const node = findCurrentNode()
+      return node === null ? run() : guard(node, { ...call, isLazy: name === 'iterate' }, run)
+    },
+  })
+}
+
+function describeStatement(statement: RealStatement): SqlCall {
+  const database = databases.get(statement) ?? statement.database
+  return { database, sql: statement.source ?? statement.sourceSQL }
+}
+
+function describeTag({ db }: { db: RealDatabase }, [parts]: unknown[]): SqlCall {
+  return { database: db, sql: Array.isArray(parts) ? parts.join('?') : undefined }
+}
+
+function wrapPrototypes(time: VirtualTime, database: object, statement: object): void {
+  wrapExecution(time, database, 'exec', (self: RealDatabase, [sql]) => ({ database: self, sql }))
+  for (const name of EXECUTING_METHODS) wrapExecution(time, statement, name, describeStatement)
   wrapFunctions(database, 'database.', {
-    exec: (node, [sql]: unknown[], callOriginal, self: RealDatabase) =>
-      guard(node, { database: self, sql }, callOriginal),
     applyChangeset: (node, _args, callOriginal, self: RealDatabase) =>
       guard(node, { database: self, sql: 'applyChangeset' }, callOriginal),
     backup: refuseBackup,
@@ -177,14 +198,28 @@ function wrapPrototypes(database: object, statement: object): void {
       return prepared
     },
   })
-  wrapFunctions(statement, 'statement.', fromKeys(EXECUTING_METHODS, guardMethod))
+  wrap(database, 'function', {
+    apply(original, self, args) {
+      const result = Reflect.apply(original, self, args)
+      time.noteFunction(self, String(args.find((arg) => typeof arg === 'string')))
+      return result
+    },
+  })
+  wrap(database, 'close', {
+    apply(original, self, args) {
+      const result = Reflect.apply(original, self, args)
+      time.noteClose(self)
+      return result
+    },
+  })
 }
 
 function wrapIfBetterSqlite3(module: NodeJS.Module | undefined): void {
   if (!module?.filename?.endsWith('.node') || !/better.sqlite3/.test(module.filename)) return
   const { Database, Statement } = module.exports
   if (!Database || !Statement) return
-  wrapPrototypes(Database.prototype, Statement.prototype)
+  const open = () => new Database(':memory:', '', true, false, false, 0, null, null, null, null)
+  wrapPrototypes(new VirtualTime(adaptAddonDatabase, open), Database.prototype, Statement.prototype)
   guardConstructor(module.exports, 'Database', ([, , , isReadOnly, mustExist]) =>
     Boolean(isReadOnly || mustExist),
   )
@@ -194,14 +229,16 @@ function wrapIfBetterSqlite3(module: NodeJS.Module | undefined): void {
 function wrapNodeSqlite(): void {
   const sqlite = withoutWarnings(() => libraryRequire('node:sqlite'))
   const { DatabaseSync, StatementSync } = sqlite
-  wrapPrototypes(DatabaseSync.prototype, StatementSync.prototype)
+  const time = new VirtualTime(adaptDatabaseSync, () => new DatabaseSync(':memory:'))
+  wrapPrototypes(time, DatabaseSync.prototype, StatementSync.prototype)
   wrapFunctions(sqlite, 'sqlite.', { backup: refuseBackup })
   guardConstructor(sqlite, 'DatabaseSync', ([, options]) => Object(options).readOnly === true)
   // Each tag store has a prototype of its own.
   wrap(DatabaseSync.prototype, 'createTagStore', {
     apply(createTagStore, database, args) {
       const store = Reflect.apply(createTagStore, database, args)
-      wrapFunctions(Object.getPrototypeOf(store), 'store.', fromKeys(EXECUTING_METHODS, guardTag))
+      for (const name of EXECUTING_METHODS)
+        wrapExecution(time, Object.getPrototypeOf(store), name, describeTag)
       return store
     },
   })

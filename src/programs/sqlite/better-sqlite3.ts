@@ -8,7 +8,12 @@ import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-
 import { refuseMissingMethods } from '../builtins/missing-members.ts'
 import { currentProcess, perProcess } from '../emulated-process.ts'
 import { share } from '../realm/patches.ts'
-import { type CompiledStatement, Connection, isInternalStatement } from './connection.ts'
+import {
+  type CompiledStatement,
+  Connection,
+  isInternalStatement,
+  refuseExtension,
+} from './connection.ts'
 import {
   callNative,
   defineMethods,
@@ -18,8 +23,8 @@ import {
   type SqliteErrorCode,
   sqliteErrors,
 } from './engine.ts'
+import { adaptAddonDatabase } from './native-connections.ts'
 import { COPY_ADVICE } from './statements.ts'
-import { refuseExtension } from './virtual-functions.ts'
 
 type NativeClass = new (...args: unknown[]) => NativeObject
 type ErrorClass = new (message: string, code: string) => Error
@@ -42,9 +47,6 @@ interface OpenOptions {
   readonly logger?: Callback | null
   readonly image?: Buffer | null
 }
-
-const ANY_ARGUMENT_COUNT = -1
-const SAFE_INTEGERS = 1
 
 /** Each process has its own `SqliteError`. */
 const getErrorClasses = perProcess(() => new Map<Engine, ErrorClass>())
@@ -106,23 +108,7 @@ class AddonEngine implements Engine {
   ): EngineConnection & { readonly native: NativeObject } {
     const args: DatabaseArguments = [realPath, '', false, isReadOnly, false, 0, logger, image]
     const native = new (this.addon.Database as NativeClass)(...args, null, null)
-    return {
-      native,
-      isInTransaction: () => native.inTransaction === true,
-      prepare(sql) {
-        const statement = callNative(native, 'prepare', sql, {}, false, false)
-        if (!statement.reader) return () => callNative(statement, 'run')
-        for (const mode of ['pluck', 'safeIntegers']) callNative(statement, mode)
-        return (...parameters) => callNative(statement, 'get', ...parameters)
-      },
-      listRows: (sql) => callNative(callNative(native, 'prepare', sql, {}, false, false), 'all'),
-      defineFunction(name, body, { isDeterministic = false, isVariadic = false } = {}) {
-        const argumentCount = isVariadic ? ANY_ARGUMENT_COUNT : body.length
-        const flags = [argumentCount, SAFE_INTEGERS, isDeterministic, false]
-        callNative(native, 'function', body, name, ...flags)
-      },
-      close: () => callNative(native, 'close'),
-    }
+    return { ...adaptAddonDatabase(native), native }
   }
 
   createError(code: SqliteErrorCode, message: string = sqliteErrors[code].message): Error {

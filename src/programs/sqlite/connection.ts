@@ -1,8 +1,9 @@
 // A program's connection to SQLite. All SQL passes through `compile` before the engine sees it, and
 // every execution through `execute`, which saves its commit to the simulated disk.
 
-import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { LocalTransfer } from '../../simulator/simulation/calls/local-calls.ts'
+import { now } from '../builtins/clocks.ts'
+import { randomBytes } from '../crypto/random.ts'
 import {
   formatSqlCall,
   formatSqlResult,
@@ -11,10 +12,11 @@ import {
 } from '../describe/sql-text.ts'
 import { currentProcess, perProcess } from '../emulated-process.ts'
 import { startBlockingCall } from '../files/file-call.ts'
+import { findTimeZone } from '../realm/time-zone.ts'
 import { type DatabaseFile, openDatabaseFile } from './database-file.ts'
 import { callNative, type Engine, type EngineConnection, type NativeObject } from './engine.ts'
 import { getOpenConnections, noteUse } from './open-connections.ts'
-import { findPureCalls, mentionsDateFunction, type PureCalls } from './pure-calls.ts'
+import { PureCallFinder, type PureCalls } from './pure-calls.ts'
 import {
   findRefusal,
   isCommit,
@@ -45,7 +47,21 @@ export interface CompiledStatement extends Statement {
 
 const FAULT_ERRORS = { full: 'SQLITE_FULL', 'fsync-fails': 'SQLITE_IOERR_FSYNC' } as const
 
-const SCHEMA_VERBS = /^(create|alter|drop)$/
+export function refuseExtension(): never {
+  return currentProcess().abortUnsupported(
+    'an extension of SQLite',
+    'it could reach real files, so define its functions in JavaScript',
+  )
+}
+
+function usesHostZone(): false {
+  const zone = findTimeZone()
+  if (zone === null) return false
+  return currentProcess().abortUnsupported(
+    `SQLite's local time in the zone ${zone.name}`,
+    "convert the time in JavaScript, or give the program the variable TZ: 'UTC'",
+  )
+}
 
 /** Covers all databases of a process, because one connection can change the schema of another. */
 const getSchemaState = perProcess(() => ({ hasDateFunction: false, changeCount: 0 }))
@@ -76,8 +92,7 @@ export class Connection {
   private readonly iterators = new Set<NativeObject>()
   /** The absolute path by which it was opened. */
   private readonly path: string
-  /** By SQL, as of the schema change with the given number. */
-  private pureCallCache = { changeCount: 0, calls: new Map<string, PureCalls>() }
+  private readonly pureCallFinder: PureCallFinder
   /** Those of the running statement. */
   private pureCalls: PureCalls | undefined
   private hasSetLockingMode = false
@@ -101,10 +116,13 @@ export class Connection {
       throw error
     }
     getOpenConnections().add(this)
-    defineVirtualFunctions(this.real, engine, (name) => this.pureCalls?.(name))
+    defineVirtualFunctions(this.real, engine, { now, randomBytes, usesHostZone }, (name) =>
+      this.pureCalls?.(name),
+    )
+    this.real.defineFunction('load_extension', refuseExtension, { isVariadic: true })
     this.pragmas = new VirtualPragmas(engine, this.file, busyTimeout)
     runInternally(() => this.pragmas.install(this.real))
-    getSchemaState().hasDateFunction ||= mentionsDateFunction(this.readSchema())
+    this.pureCallFinder = runInternally(() => new PureCallFinder(this.real, getSchemaState()))
   }
 
   /** Ends the run if the SQL could reach a real file. */
@@ -193,38 +211,13 @@ export class Connection {
     return runInternally(() => this.real.prepare(sql)())
   }
 
-  private readSchema(): string {
-    try {
-      return String(this.query('select group_concat(sql) from sqlite_schema'))
-    } catch {
-      // The file is locked or corrupt, which the program learns from its first statement.
-      return ''
-    }
-  }
-
-  private findPureCalls(statement: Statement): PureCalls | undefined {
-    const { sql, verb, pragma } = statement
-    const schema = getSchemaState()
-    const changesSchema = SCHEMA_VERBS.test(verb)
-    schema.hasDateFunction ||= changesSchema && mentionsDateFunction(sql)
-    // A pragma would take effect even under EXPLAIN.
-    if (!schema.hasDateFunction || pragma !== null) return undefined
-    if (this.pureCallCache.changeCount !== schema.changeCount)
-      this.pureCallCache = { changeCount: schema.changeCount, calls: new Map() }
-    // A rollback can undo a change of the schema.
-    if (changesSchema || verb === 'rollback') schema.changeCount++
-    return getOrCreate(this.pureCallCache.calls, sql, () =>
-      runInternally(() => findPureCalls(this.real, statement)),
-    )
-  }
-
   private step<Result>(statement: Statement, run: () => Result): Result {
     noteUse(currentProcess())
     if (!this.isOpen) return run()
     const { file, real, owner } = this
     const { pragma } = statement
     if (pragma !== null) this.pragmas.apply(pragma, real.isInTransaction())
-    this.pureCalls = this.findPureCalls(statement)
+    this.pureCalls = runInternally(() => this.pureCallFinder.find(statement))
     if (file === null) return run()
     file.refuseIfStale()
     const canWrite = !isQuery(statement)

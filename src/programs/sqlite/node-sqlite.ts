@@ -4,7 +4,12 @@ import { libraryRequire } from '../../compiler/files.ts'
 import { refuseMissingMethods } from '../builtins/missing-members.ts'
 import { currentProcess, unsupported } from '../emulated-process.ts'
 import { createCodedError, createInvalidArgTypeError } from '../system-error.ts'
-import { type CompiledStatement, Connection, isInternalStatement } from './connection.ts'
+import {
+  type CompiledStatement,
+  Connection,
+  isInternalStatement,
+  refuseExtension,
+} from './connection.ts'
 import {
   callNative,
   defineMethods,
@@ -14,8 +19,8 @@ import {
   sqliteErrors,
 } from './engine.ts'
 import { parseLocation } from './locations.ts'
+import { adaptDatabaseSync } from './native-connections.ts'
 import { COPY_ADVICE } from './statements.ts'
-import { refuseExtension } from './virtual-functions.ts'
 
 interface DatabaseOptions {
   readonly open?: boolean
@@ -29,31 +34,9 @@ function openReal(realPath: string, options?: DatabaseOptions) {
   const { DatabaseSync: RealDatabase } = libraryRequire('node:sqlite')
   const overrides = { open: true, timeout: 0, allowExtension: false }
   const native: NativeObject = new RealDatabase(realPath, { ...options, ...overrides })
-  const connection: EngineConnection = {
-    isInTransaction: () => native.isTransaction === true,
-    prepare(sql) {
-      const statement = callNative(native, 'prepare', sql)
-      callNative(statement, 'setReadBigInts', true)
-      return (...parameters) => Object.values(callNative(statement, 'get', ...parameters) ?? {})[0]
-    },
-    listRows(sql) {
-      const statement = callNative(native, 'prepare', sql)
-      if (statement.setReturnArrays) callNative(statement, 'setReturnArrays', false)
-      return callNative(statement, 'all')
-    },
-    defineFunction(name, body, { isDeterministic = false, isVariadic = false } = {}) {
-      const flags = {
-        deterministic: isDeterministic,
-        varargs: isVariadic,
-        useBigIntArguments: true,
-      }
-      callNative(native, 'function', name, flags, body)
-    },
-    close: () => callNative(native, 'close'),
-  }
   if (!('isTransaction' in native))
     currentProcess().abortUnsupported('an early node:sqlite', 'use Node.js 22.16 or later')
-  return { ...connection, native }
+  return { ...adaptDatabaseSync(native), native }
 }
 
 let reference: EngineConnection | undefined

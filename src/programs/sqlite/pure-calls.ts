@@ -3,6 +3,7 @@
 // is called from, so this module reads that from the statement's bytecode, in which such a call has
 // the opcode `PureFunc`.
 
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import { type EngineConnection, type SqlRow, sqliteErrors } from './engine.ts'
 import type { Statement } from './statements.ts'
 
@@ -17,11 +18,58 @@ const AMBIENT_LITERAL = /^(now|localtime|utc)$/i
 /** Returns SQLite's error message if a function must not read the clock or the time zone. */
 export type PureCalls = (name: string) => string | undefined
 
-export function mentionsDateFunction(sql: string): boolean {
-  return DATE_CALL.test(sql)
+const SCHEMA_VERBS = /^(create|alter|drop)$/
+
+/** Shared by the connections that can change each other's schemas. */
+export interface SchemaState {
+  hasDateFunction: boolean
+  changeCount: number
 }
 
-export function findPureCalls(connection: EngineConnection, statement: Statement): PureCalls {
+/** Finds the pure calls of one connection's statements. It executes SQL on that connection. */
+export class PureCallFinder {
+  private readonly connection: EngineConnection
+  private readonly schema: SchemaState
+  /** By SQL, as of the schema change with the given number. */
+  private cache = { changeCount: 0, calls: new Map<string, PureCalls>() }
+
+  constructor(connection: EngineConnection, schema: SchemaState) {
+    this.connection = connection
+    this.schema = schema
+    schema.hasDateFunction ||= DATE_CALL.test(readSchema(connection))
+  }
+
+  /** Whether the schema, or the schema after this SQL, may call a date function. */
+  isNeeded(sql: string): boolean {
+    return this.schema.hasDateFunction || DATE_CALL.test(sql)
+  }
+
+  /** Takes each statement that is about to run. */
+  find(statement: Statement): PureCalls | undefined {
+    const { sql, verb, pragma } = statement
+    const { schema } = this
+    const changesSchema = SCHEMA_VERBS.test(verb)
+    schema.hasDateFunction ||= changesSchema && DATE_CALL.test(sql)
+    // A pragma would take effect even under EXPLAIN.
+    if (!schema.hasDateFunction || pragma !== null) return undefined
+    if (this.cache.changeCount !== schema.changeCount)
+      this.cache = { changeCount: schema.changeCount, calls: new Map() }
+    // A rollback can undo a change of the schema.
+    if (changesSchema || verb === 'rollback') schema.changeCount++
+    return getOrCreate(this.cache.calls, sql, () => findPureCalls(this.connection, statement))
+  }
+}
+
+function readSchema(connection: EngineConnection): string {
+  try {
+    return String(connection.prepare('select group_concat(sql) from sqlite_schema')())
+  } catch {
+    // The file is locked or corrupt, which the user's code learns from its first statement.
+    return ''
+  }
+}
+
+function findPureCalls(connection: EngineConnection, statement: Statement): PureCalls {
   // It checks the existing rows in a nested statement, which EXPLAIN omits and whose message is lost.
   if (statement.verb === 'alter') return () => sqliteErrors.SQLITE_ERROR.message
   const instructions = explain(connection, statement)

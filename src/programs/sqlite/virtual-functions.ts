@@ -2,26 +2,29 @@
 // gets the virtual time in place of 'now', and SQLite's own implementation computes the result.
 
 import { getOrCreate } from '../../simulator/data/collections.ts'
-import { now } from '../builtins/clocks.ts'
-import { randomBytes } from '../crypto/random.ts'
-import { currentProcess } from '../emulated-process.ts'
 import type { Engine, EngineConnection, SqlFunction } from './engine.ts'
 import type { PureCalls } from './pure-calls.ts'
+
+export interface FunctionEngine extends Pick<Engine, 'createError'> {
+  readonly reference: Pick<EngineConnection, 'prepare'>
+}
+
+/** What the functions read in place of the machine. */
+export interface SqlEnvironment {
+  /** The wall clock, in Unix ms. */
+  now(): number
+  randomBytes(size: number): Buffer
+  /** Called for `localtime` and `utc`. Returns false if local time is UTC, whatever the host's. */
+  usesHostZone(): boolean
+}
 
 /** The index of the time among each function's arguments. Modifiers follow it. */
 const TIME_INDEXES = { date: 0, time: 0, datetime: 0, julianday: 0, unixepoch: 0, strftime: 1 }
 const TIME_KEYWORDS = { current_date: 'date', current_time: 'time', current_timestamp: 'datetime' }
 
-export function refuseExtension(): never {
-  return currentProcess().abortUnsupported(
-    'an extension of SQLite',
-    'it could reach real files, so define its functions in JavaScript',
-  )
-}
+const compiledCalls = new WeakMap<FunctionEngine, Map<string, SqlFunction>>()
 
-const compiledCalls = new WeakMap<Engine, Map<string, SqlFunction>>()
-
-function callOriginal(engine: Engine, name: string, args: unknown[]): unknown {
+function callOriginal(engine: FunctionEngine, name: string, args: unknown[]): unknown {
   const sql = `select ${name}(${args.map(() => '?').join()})`
   const calls = getOrCreate(compiledCalls, engine, () => new Map<string, SqlFunction>())
   return getOrCreate(calls, sql, () => engine.reference.prepare(sql))(...args)
@@ -35,15 +38,14 @@ function toKeyword(value: unknown): string {
 const isNow = (time: unknown) => /^(now|subsec|subsecond)$/.test(toKeyword(time))
 const isZone = (modifier: unknown) => /^(localtime|utc)$/.test(toKeyword(modifier))
 
-function resolveNow(time: unknown): unknown {
-  return isNow(time) ? new Date(now()).toISOString() : time
-}
-
 export function defineVirtualFunctions(
-  connection: EngineConnection,
-  engine: Engine,
+  connection: Pick<EngineConnection, 'defineFunction'>,
+  engine: FunctionEngine,
+  { now, randomBytes, usesHostZone }: SqlEnvironment,
   findPureCall: PureCalls,
 ): void {
+  const resolveNow = (time: unknown) => (isNow(time) ? new Date(now()).toISOString() : time)
+
   function rejectIfPure(name: string): void {
     const message = findPureCall(name)
     if (message !== undefined) throw engine.createError('SQLITE_ERROR', message)
@@ -53,9 +55,8 @@ export function defineVirtualFunctions(
     const [time = 'now', ...modifiers] = args.slice(index)
     if (isNow(time) || (time !== null && modifiers.some(isZone))) rejectIfPure(name)
     if (toKeyword(time).startsWith('subsec')) modifiers.push('subsec')
-    // A program's time zone is UTC.
-    const withoutZones = modifiers.filter((modifier) => !isZone(modifier))
-    return callOriginal(engine, name, [...args.slice(0, index), resolveNow(time), ...withoutZones])
+    const effective = modifiers.filter((modifier) => !isZone(modifier) || usesHostZone())
+    return callOriginal(engine, name, [...args.slice(0, index), resolveNow(time), ...effective])
   }
 
   function subtractTimes(end: unknown, start: unknown): unknown {
@@ -76,5 +77,4 @@ export function defineVirtualFunctions(
   connection.defineFunction('randomblob', (size) =>
     randomBytes(Math.max(1, Math.trunc(Number(size)) || 0)),
   )
-  connection.defineFunction('load_extension', refuseExtension, { isVariadic: true })
 }
