@@ -10,6 +10,7 @@ import { type VirtualFunction, wrap, wrapFunctions, wrapGetter } from '../global
 import type { Incarnation } from '../run/incarnation.ts'
 import { isTrackingOwners } from '../run/ownership.ts'
 import { testNodeName } from '../run/test-run.ts'
+import { noTimeouts, watchRequest, withVirtualTimeouts } from './fetch-timeouts.ts'
 import { readPrivateField } from './node-network.ts'
 import { fetchPlainly, readPlainRequest } from './plain-fetch.ts'
 
@@ -66,17 +67,14 @@ interface Dispatcher {
 
 const dispatchers = new WeakMap<Incarnation, Map<Dispatcher, Dispatcher>>()
 
-/** These timeouts share one timer among all nodes and runs. */
-const noTimeouts = { headersTimeout: 0, bodyTimeout: 0, connectTimeout: 0 }
-
-const dispatch: VirtualFunction = (node, args: unknown[], _, shared: Dispatcher) => {
+const dispatch: VirtualFunction = (node, args: [object, object], _, shared: Dispatcher) => {
   const own = getOrCreate(dispatchers, node, () => new Map())
   const options = readPrivateField(shared, 'options') as object
-  if (!own.has(shared)) own.set(shared, new shared.constructor({ ...options, ...noTimeouts }))
+  if (!own.has(shared)) own.set(shared, new shared.constructor(withVirtualTimeouts(node, options)))
   // When this buffer is full, Node.js sets a real timer.
   performance.clearResourceTimings()
   performance.setResourceTimingBufferSize(1_000_000)
-  return own.get(shared)!.dispatch(...args)
+  return own.get(shared)!.dispatch(...watchRequest(node, options, ...args))
 }
 
 /** Empty until something has loaded `fetch`. Mocks and proxies are left as they are. */

@@ -80,6 +80,9 @@ function createInertResolver({ prototype }: { readonly prototype: object }): obj
   return Object.assign(Object.create(prototype), { _handle: handle })
 }
 
+/** The key of an option of `connect`: a function that gets the socket and its `host:port`. */
+export const socketObserver: unique symbol = Symbol('socketObserver')
+
 const connect: VirtualFunction = (node, args: unknown[], _, socket: Socket) => {
   // `net.connect` passes its normalized arguments as one array.
   const [options, callback] = parseSocketArgs(args.flat())
@@ -96,6 +99,7 @@ const connect: VirtualFunction = (node, args: unknown[], _, socket: Socket) => {
   if (options.onread) readIntoBuffer(socket, options.onread)
   if (callback) socket.once('connect', callback)
   Object.assign(socket, { connecting: true })
+  Reflect.get(options, socketObserver)?.(socket, `${hostname}:${port}`)
   const dial = (error: Error | null, address: unknown) => {
     if (!socket.connecting || !node.isAlive) return
     const remote = { address: String(address), port }
@@ -133,6 +137,10 @@ const setIdleTimeout: VirtualFunction = (
 ) => {
   if (socket.destroyed) return socket
   function emitTimeout(): void {
+    if (SocketHandle.findEndpoint(socket)?.takeWriteProgress()) {
+      idleTimers.get(socket)!.refresh()
+      return
+    }
     // HTTP closes the idle connections of its pools this way.
     const isInPool = Reflect.get(socket, '_httpMessage') === null
     socket.emit('timeout')
@@ -173,7 +181,10 @@ function accept(
   handle.setKeepAlive(server.keepAlive, server.keepAliveInitialDelay)
   handle.attach(endpoint, port, from)
   server._connections++
-  if (server.pauseOnConnect) socket.pause()
+  if (server.pauseOnConnect) {
+    socket.pause()
+    endpoint.pause()
+  }
   if (server instanceof tls.Server) server.emit('secureConnection', markSecure(socket))
   else server.emit('connection', socket)
 }

@@ -97,6 +97,7 @@ export class SocketHandle {
     endpoint.listener = {
       connected: () => scope.runInAsyncScope(() => this.#establish()),
       read: (bytes) => scope.runInAsyncScope(() => this.#read(bytes)),
+      drained: () => idleTimers.get(socket)?.refresh(),
       failed: (code) => {
         const error = socket.connecting
           ? createSocketError(code, 'connect', { ...remote })

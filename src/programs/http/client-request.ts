@@ -251,7 +251,7 @@ export class ClientRequest extends OutgoingMessage {
       if (event.kind === 'head') this.#onResponseHead(event)
       else if (event.kind === 'error') this.socket!.destroy(event.error)
       else if (event.kind === 'end' && this.res !== null) {
-        if (this.res.headers['transfer-encoding'] !== undefined) stopParsing(this.socket!)
+        stopParsing(this.socket!)
         completeMessage(this.res, event.rawTrailers)
       } else if (event.kind === 'body' && !this.res!.push(event.bytes)) this.socket!.pause()
   }
@@ -317,7 +317,7 @@ function startParsing(socket: Socket): void {
   socket.on('data', parseData)
 }
 
-/** node-fetch 2 takes a `data` listener that outlasts a chunked response for a truncated body. */
+/** As in Node.js. node-fetch 2 takes a `data` listener that outlasts a response for a truncated body. */
 function stopParsing(socket: Socket): void {
   socket[isParserDetached] = true
   socket.off('data', parseData)

@@ -3,7 +3,7 @@
 // from installing its own when it is imported, so this one exists only during such a call.
 
 import { currentProcess } from '../emulated-process.ts'
-import { RESPONSE_TIMEOUT_MS, sendRequest } from './fetch-client.ts'
+import { sendRequest } from './fetch-client.ts'
 import {
   type Dispatcher,
   type DispatchOptions,
@@ -11,6 +11,7 @@ import {
   type ResponseListener,
 } from './fetch-dispatcher.ts'
 import type { RequestState } from './fetch-request.ts'
+import { RESPONSE_TIMEOUT_MS } from './undici-errors.ts'
 
 const formatHead = ({ origin, path, method, headers }: DispatchOptions) =>
   JSON.stringify([origin, path, method, headers])

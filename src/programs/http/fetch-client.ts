@@ -7,7 +7,6 @@ import { perProcess } from '../emulated-process.ts'
 import { jobs, nextTick } from '../loop/jobs.ts'
 import { removeBrackets } from '../sockets/addresses.ts'
 import type { Socket } from '../sockets/socket.ts'
-import { createStacklessError } from '../system-error.ts'
 import { Agent } from './agent.ts'
 import { ClientRequest } from './client-request.ts'
 import { type Content, isBuffered } from './fetch-body.ts'
@@ -15,36 +14,10 @@ import { createBodyError, createFetchError, type ResponseListener } from './fetc
 import type { RequestState } from './fetch-request.ts'
 import { HttpsAgent } from './https.ts'
 import type { IncomingMessage } from './incoming-message.ts'
+import { CONNECT_TIMEOUT_MS, createUndiciError, RESPONSE_TIMEOUT_MS } from './undici-errors.ts'
 
-const CONNECT_TIMEOUT_MS = 10_000
-/** The longest silence before or within a response. */
-export const RESPONSE_TIMEOUT_MS = 300_000
 /** An idle connection is closed `margin` before the time that the server has announced. */
 const KEEP_ALIVE_MS = { default: 4_000, margin: 2_000, max: 600_000 }
-
-/** The name and default message of each error, by its code without `UND_ERR_`. */
-const UNDICI_ERRORS = {
-  SOCKET: ['SocketError', 'other side closed'],
-  CONNECT_TIMEOUT: ['ConnectTimeoutError', 'Connect Timeout Error'],
-  HEADERS_TIMEOUT: ['HeadersTimeoutError', 'Headers Timeout Error'],
-  BODY_TIMEOUT: ['BodyTimeoutError', 'Body Timeout Error'],
-  HEADERS_OVERFLOW: ['HeadersOverflowError', 'Headers Overflow Error'],
-  INVALID_ARG: ['InvalidArgumentError', 'Invalid Argument Error'],
-  NOT_SUPPORTED: ['NotSupportedError', 'expect header not supported'],
-  REQ_CONTENT_LENGTH_MISMATCH: [
-    'RequestContentLengthMismatchError',
-    'Request body length does not match content-length header',
-  ],
-  RES_CONTENT_LENGTH_MISMATCH: [
-    'ResponseContentLengthMismatchError',
-    'Response body length does not match content-length header',
-  ],
-} as const
-
-function createUndiciError(code: keyof typeof UNDICI_ERRORS, message?: string): Error {
-  const [name, defaultMessage] = UNDICI_ERRORS[code]
-  return Object.assign(createStacklessError(`UND_ERR_${code}`, message ?? defaultMessage), { name })
-}
 
 /** Converts an error of `http`, which reports an orderly close as a reset without a system call. */
 function toUndiciError(error: NodeJS.ErrnoException, response: IncomingMessage | null): Error {

@@ -23,6 +23,8 @@ interface EndpointListener {
   connected(): void
   /** Receives bytes, or `null` at end of stream. Returns false to apply backpressure. */
   read(bytes: string | null): boolean
+  /** Called when a write that had to wait for the window is complete. */
+  drained(): void
   failed(code: ErrorCode): void
 }
 
@@ -61,6 +63,8 @@ export class Endpoint {
   private onWritten: ((error?: Error) => void) | null = null
   /** A write that waits for the window keeps the process alive. */
   private isWriteBlocked = false
+  /** The bytes of a blocked write that were unsent when `takeWriteProgress` last checked. */
+  private checkedUnsentLength = 0
   /** Received chunks that are not yet read; `null` marks the end of the stream. */
   private readonly inbox: (string | null)[] = []
   private isReading = true
@@ -118,6 +122,7 @@ export class Endpoint {
     else {
       this.enqueue(bytes)
       this.onWritten = done
+      this.checkedUnsentLength = this.outbox.length
       this.setWriteBlocked(true)
     }
   }
@@ -127,6 +132,16 @@ export class Endpoint {
     const fits = this.peer === 'open' && this.outbox.length + bytes.length <= this.credit
     if (fits) this.enqueue(bytes)
     return fits
+  }
+
+  /**
+   * Returns whether a blocked write has advanced since the previous call. Its socket is then not
+   * idle, as in `Socket.prototype._onTimeout` of Node's `net`.
+   */
+  takeWriteProgress(): boolean {
+    const hasAdvanced = this.isWriteBlocked && this.outbox.length < this.checkedUnsentLength
+    this.checkedUnsentLength = this.outbox.length
+    return hasAdvanced
   }
 
   /** Names the type of the data that is written next. Different types travel in separate packets. */
@@ -166,7 +181,12 @@ export class Endpoint {
       activeSample?.noteAllSent(host, this.wire.connection)
   }
 
-  /** Resumes delivery after backpressure. */
+  /** Leaves what arrives in the inbox, until `resume`. */
+  pause(): void {
+    this.isReading = false
+  }
+
+  /** Resumes delivery after backpressure or a pause. */
   resume(): void {
     if (this.isReading) return
     this.isReading = true
@@ -229,7 +249,9 @@ export class Endpoint {
     if (this.outbox !== '') return
     this.onWritten = null
     this.setWriteBlocked(false)
-    onWritten?.()
+    if (onWritten === null) return
+    this.listener.drained()
+    onWritten()
   }
 
   private receiveData(bytes: string | null): void {

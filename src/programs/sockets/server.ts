@@ -97,7 +97,10 @@ export class Server extends withHandleRef(EventEmitter) {
       this.#connections--
       this.#closeIfDrained()
     })
-    if (this.#options.pauseOnConnect) socket.pause()
+    if (this.#options.pauseOnConnect) {
+      socket.pause()
+      endpoint.pause()
+    }
     this.emit('connection', socket)
   }
 

@@ -274,6 +274,10 @@ export class Socket extends withHandleRef(stream.Duplex) {
   }
 
   #emitTimeout(): void {
+    if (this.#endpoint?.takeWriteProgress()) {
+      this.#refreshTimeout()
+      return
+    }
     const { timeout = 0 } = this
     // HTTP closes the idle connections of its pools this way.
     const isInPool = this._httpMessage === null
@@ -352,6 +356,7 @@ export class Socket extends withHandleRef(stream.Duplex) {
         this._parse(bytes)
         return true
       },
+      drained: () => this.#refreshTimeout(),
       failed: (code) =>
         this.destroy(
           this.connecting

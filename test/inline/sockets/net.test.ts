@@ -9,7 +9,9 @@ import tls from 'node:tls'
 import { crash, delayMessages, isolate, minutes, ms, percent } from 'lightcone'
 import type { Sim } from 'lightcone/inline'
 import { describe, expect, it } from 'vitest'
+import { flowProbes } from '../../programs/sockets/flow-probes.mjs'
 import { runOnce } from '../run-once.ts'
+import { expectSameAsNode } from '../same-as-node.ts'
 
 const declareEcho = (sim: Sim) =>
   sim.node('echo', () => net.createServer((far) => far.on('error', () => {}).pipe(far)).listen(7))
@@ -27,6 +29,10 @@ it('a socket reaches the node of its host name', { tags: 'slow' }, () =>
 )
 
 describe('a socket', { tags: 'slow' }, () => {
+  it('that reads late or slowly behaves as in Node.js', async () => {
+    await expectSameAsNode(flowProbes, 'test/programs/sockets/flow.node.mjs')
+  })
+
   it('delivers all bytes in order despite loss', () =>
     runOnce(
       async (sim) => {

@@ -21,6 +21,33 @@ async function raw(bytes, server = http.createServer(plain)) {
 }
 
 await each({
+  async 'a socket has no listener for data after a complete response'(log) {
+    const agent = new http.Agent({ keepAlive: true })
+    const styles = {
+      '/sized': (response) => response.end('a'),
+      '/chunked': (response) => response.writeHead(200).end('a'),
+      '/empty': (response) => response.writeHead(204).end(),
+    }
+    const server = http.createServer(({ url }, response) => styles[url](response))
+    const options = { host, port: await listening(server), agent }
+    for (const path of Object.keys(styles)) {
+      const response = await answer(http.get({ ...options, path }))
+      const { socket } = response
+      log(await text(response), socket.listenerCount('data'))
+    }
+    agent.destroy()
+  },
+  async 'trailers have the limit of headers'() {
+    const head = 'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n0\r\n'
+    const server = net.createServer((far) =>
+      far
+        .on('error', () => {})
+        .end(`${head}a: ${'x'.repeat(20_000)}\r\n\r\n`)
+        .resume(),
+    )
+    const request = http.get({ host, port: await listening(server) })
+    return (await event(request, 'error')).code
+  },
   async 'requests that could be read in two ways are refused'(see) {
     for (const lines of [
       'Content-Length: 1\r\nContent-Length: 2',
