@@ -62,7 +62,7 @@ describe.each([
       consumer.write(`names/${path}.test.js`, header + formatFailingTest(path, name))
     const reports = paste('npx jest', cwd).split(/^FAIL /m)
     for (const [path] of awkwardNames) {
-      const report = reports.find((it) => it.includes(`planted in <${path}>`))!
+      const report = reports.find((it) => it.replace('./', '').startsWith(`${path}.test.js`))!
       expect(listPlantedErrors(paste(findReplayCommand(report), cwd))).toEqual([path])
     }
   })
