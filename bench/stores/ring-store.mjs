@@ -1,6 +1,7 @@
 // A hash ring with majority quorums, read repair and tombstones, which moves its data when a server
 // joins or leaves. The first member runs each change. COPIES is 1 or 3, and BUG switches one mistake
-// on. In the variant `right-exits`, a server ends its process once it knows that it has left.
+// on. In the variant `right-exits`, a server ends its process once it knows that it has left. In
+// `right-gives-up` and `sent-keys-skipped`, a change is given up if its copies take too long.
 import fs from 'node:fs'
 import { replaceFile } from './files.mjs'
 import { call, listen } from './wire.mjs'
@@ -8,7 +9,14 @@ import { call, listen } from './wire.mjs'
 const { SELF: self, SERVERS, BUG: bug, COPIES } = process.env
 const copyCount = Number(COPIES)
 const recordsPerBatch = 4
-const durationsMs = { batch: 20, retry: 100, announcement: 100, exit: 50, tombstone: 500 }
+const durationsMs = {
+  batch: 20,
+  retry: 100,
+  announcement: 100,
+  exit: 50,
+  tombstone: 500,
+  change: 1000,
+}
 const known = SERVERS.split(',')
 
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
@@ -20,6 +28,11 @@ let { ring, data } = fs.existsSync('db.json')
 let isMoving = false
 /** For the bug `pending-forgotten`. */
 let forgottenEpoch
+/** For the bug `change-expires`. */
+let adoptedAt = Date.now()
+/** For the bug `sent-keys-skipped`. */
+const sentKeys = new Set()
+const givesUp = bug === 'right-gives-up' || bug === 'sent-keys-skipped'
 
 // Placement
 
@@ -65,6 +78,7 @@ function dropTombstones() {
 function adopt(other) {
   if (!(other?.epoch > ring.epoch)) return {}
   ring = other
+  adoptedAt = Date.now()
   for (const key of Object.keys(data))
     if (bug !== 'old-copies-kept' && !listOwners(key, ring.members).includes(self)) delete data[key]
   save()
@@ -119,7 +133,8 @@ function gather(names, message, suffices) {
 
 /** During a change, a request needs a majority of the old owners and one of the new. */
 function askOwners(key, message) {
-  const hasNext = ring.next && forgottenEpoch !== ring.epoch
+  const hasExpired = bug === 'change-expires' && Date.now() - adoptedAt > durationsMs.change
+  const hasNext = ring.next && forgottenEpoch !== ring.epoch && !hasExpired
   const lists = hasNext ? [ring.members, ring.next] : [ring.members]
   const groups = lists.map((servers) => listOwners(key, servers))
   return gather([...new Set(groups.flat())], { ...message, ring }, (replied) =>
@@ -166,8 +181,12 @@ async function copyTo(name, records, epoch) {
   while (records.length > 0) {
     const message = { type: 'copy', epoch, records: records.splice(0, recordsPerBatch) }
     await retry(async () => {
+      if (givesUp && ring.epoch === epoch && Date.now() - adoptedAt > durationsMs.change)
+        adopt({ epoch: epoch + 1, members: ring.members })
+      if (givesUp && ring.epoch !== epoch) return true
       const reply = await ask(name, message)
       if (!reply) await announce(name)
+      else if (bug === 'sent-keys-skipped') for (const { key } of message.records) sentKeys.add(key)
       return reply
     })
     await sleep(durationsMs.batch)
@@ -187,12 +206,14 @@ async function rebalance() {
   )
   const newest = new Map()
   for (const record of dumps.flatMap(({ records }) => records))
-    if (isNewer(record, newest.get(record.key))) newest.set(record.key, record)
+    if (!sentKeys.has(record.key) && isNewer(record, newest.get(record.key)))
+      newest.set(record.key, record)
   const listGained = (name) =>
     [...newest.values()].filter(
       ({ key }) => listOwners(key, next).includes(name) && !listOwners(key, members).includes(name),
     )
   await Promise.all(next.map((name) => copyTo(name, listGained(name), epoch)))
+  if (ring.epoch === epoch) sentKeys.clear()
   adopt({ epoch: epoch + 1, members: next, left: members.find((name) => !next.includes(name)) })
   await announceToAll(all)
   isMoving = false
@@ -207,6 +228,7 @@ async function change({ f, name, ring: seen }) {
     const next = f === 'add' ? [...others, name] : others
     adopt({ epoch: ring.epoch + 1, members: ring.members, next })
     await rebalance()
+    if (ring.members.includes(name) !== (f === 'add')) return { error: 'the change was given up' }
   }
   const replies = await Promise.all(ring.members.map(announce))
   return replies.every(Boolean) ? { done: true } : { error: 'a member does not know yet' }

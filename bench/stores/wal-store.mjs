@@ -86,10 +86,8 @@ function persist(entries = []) {
 function saveState() {
   if (bug === 'index-before-data')
     replaceFile('index.json', JSON.stringify({ index: state.index, term: state.term }))
-  replaceFile(
-    'db.json',
-    JSON.stringify(bug === 'sessions-unsaved' ? { ...state, sessions: {} } : state),
-  )
+  const omitted = { 'sessions-unsaved': { sessions: {} }, 'members-unsaved': { change: undefined } }
+  replaceFile('db.json', JSON.stringify({ ...state, ...omitted[bug] }))
 }
 
 /** Drops the log up to a checkpoint, and all of it if it contradicts the checkpoint. */
@@ -148,15 +146,26 @@ function install(snapshot) {
   if (bug === 'commit-before-snapshot') persist()
   if (bug === 'snapshot-merged') snapshot.data = { ...state.data, ...snapshot.data }
   if (bug === 'stale-change-kept') pinnedChange = findUnappliedChange() ?? pinnedChange
+  if (bug === 'members-not-installed') snapshot.change = state.change
   state = snapshot
   saveState()
   compact(state)
   wakeWaiters()
 }
 
+/** For the bug `removed-server-erased`. The server has no members, but still votes. */
+function erase() {
+  install({ index: 0, term: 0, data: {}, sessions: {}, change: { index: 0, members: [] } })
+  log = []
+  return {}
+}
+
 // The state machine
 
 function apply({ index, term, id, f, key, value, from, members }) {
+  if (bug === 'removed-server-erased' && members && role === 'leader')
+    for (const name of findAppliedChange().members)
+      if (name !== self && !members.includes(name)) call(name, { type: 'erase' })
   Object.assign(state, { index, term }, members && { change: { index, members } })
   isDirty = true
   if (bug === 'sessions-on-leader') delete state.sessions[id]
@@ -405,7 +414,10 @@ async function serveClient(command) {
 }
 
 recover()
-listen({ execute, vote: handleVote, append: handleAppend, snapshot: handleSnapshot }, serveClient)
+listen(
+  { execute, erase, vote: handleVote, append: handleAppend, snapshot: handleSnapshot },
+  serveClient,
+)
 setInterval(checkpoint, durationsMs.checkpoint)
 follow(null)
 commit(committed)

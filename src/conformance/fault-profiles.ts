@@ -26,7 +26,7 @@ import { createFaultSequences, toleratesSomeSequence } from './fault-sequences.t
 import { replacePowerLoss } from './fault-sources.ts'
 import { createSplitVotes } from './split-votes.ts'
 
-/** The faults that a protocol is meant to survive. Each defaults to true. */
+/** The faults that a protocol is meant to survive. Each defaults to true, unless it says otherwise. */
 export interface Tolerance {
   /** Messages are lost. */
   readonly loss?: boolean
@@ -63,6 +63,12 @@ export interface Tolerance {
    * such changes.
    */
   readonly overlappingChanges?: boolean
+  /**
+   * Even in a run without faults, a request that has taken effect may never settle. Only
+   * `checkConformance` checks that.
+   * @defaultValue false
+   */
+  readonly hangingRequests?: boolean
 }
 
 /** The longest delay of a message that `delays` allows, in timeouts. */
@@ -79,6 +85,7 @@ export const checkTolerance = is.options<Tolerance>({
   powerLoss: is.boolean(),
   pauses: is.boolean(),
   overlappingChanges: is.boolean(),
+  hangingRequests: is.boolean(),
   clockDrift: is.either(
     (value) => typeof value === 'number',
     is.perMillion({ default: 1, min: 1 }),

@@ -33,7 +33,7 @@ export interface Adapter<Value = string> {
   readonly server?: ((node: SimNode, context: AdapterContext) => unknown) | NodeSpec
   /**
    * Adds, appends or proposes a unique item. Returning acknowledges it; throwing or returning
-   * `false` leaves its outcome open.
+   * `false` leaves its outcome open. Without faults, it must settle once its replica has the item.
    */
   readonly submit: (value: Value, item: string) => unknown
   /**

@@ -9,6 +9,7 @@ import {
   listGuidedProfiles,
   listProfiles,
   listRoughProfiles,
+  type Tolerance,
 } from '../../conformance/fault-profiles.ts'
 import { nameServers } from '../../conformance/suite.ts'
 import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
@@ -51,6 +52,8 @@ interface Variant {
   readonly pollInterval: Micros
   /** The longest wait for the replicas to catch up, or to accept items. */
   readonly deadline: Micros
+  /** The longest wait for a request that has taken effect. */
+  readonly replyDeadline: Micros
 }
 
 /** A request after a pause in µs. A removal selects the nth latest item of its replica. */
@@ -160,6 +163,7 @@ export function checkConformance(
       pollInterval: Math.ceil(stableAt / pollCount),
       // TCP and libraries back off exponentially, so a retry can be as far away as the first fault.
       deadline: stableAt + deadline,
+      replyDeadline: deadline,
     }
   }
   const latencyMin = Math.round(timeout / 300)
@@ -189,7 +193,7 @@ export function checkConformance(
       operations: (random, parameters) =>
         drawOperations(random, getVariant(parameters), checked.remove !== undefined),
     },
-    (sim) => runSuite(sim, checked, getVariant(sim.parameters), tolerates.crashes),
+    (sim) => runSuite(sim, checked, getVariant(sim.parameters), tolerates),
     (parameters) => {
       const variant = getVariant(parameters)
       const { nodes, profile, faultUnit, stableAt, settledAt, pollInterval } = variant
@@ -251,11 +255,11 @@ async function runSuite(
   sim: Sim,
   adapter: Adapter<unknown>,
   variant: Variant,
-  mayRestart: boolean,
+  tolerates: Tolerance,
 ): Promise<void> {
-  const { problem, nodes, profile, settledAt, pollInterval, deadline } = variant
+  const { problem, nodes, profile, settledAt, pollInterval, deadline, replyDeadline } = variant
   const replicas = new Replicas(sim, problem, adapter, nodes, variant.delayMax)
-  if (mayRestart) sim.always(() => replicas.noteCrashes())
+  if (tolerates.crashes) sim.always(() => replicas.noteCrashes())
   const submitAll = async () => {
     for (const operation of sim.operations as Operation[]) {
       await sim.sleep(operation.after)
@@ -323,14 +327,15 @@ async function runSuite(
     return violation
   })
   await replicas.checkReadErrors(running, poll)
-  // Otherwise a `remove` that always throws would pass.
-  if (adapter.remove === undefined) return
   let hasRemoved = false
-  await waitFor(() => {
-    if (hasRemoved) return checkReads()
-    replicas.remove(running[count++ % running.length]!, 0).then((isAcknowledged) => {
-      hasRemoved ||= isAcknowledged
+  // Otherwise a `remove` that always throws would pass.
+  if (adapter.remove !== undefined)
+    await waitFor(() => {
+      if (hasRemoved) return checkReads()
+      replicas.remove(running[count++ % running.length]!, 0).then((isAcknowledged) => {
+        hasRemoved ||= isAcknowledged
+      })
+      return createStall('remove', 'No remove is acknowledged.')
     })
-    return createStall('remove', 'No remove is acknowledged.')
-  })
+  await replicas.openUpdates.requireSettled(tolerates, replyDeadline, () => sim.sleep(pollInterval))
 }

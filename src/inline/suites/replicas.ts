@@ -9,6 +9,7 @@ import type { NodeHandle, Sim, SimNode } from '../sim-interface.ts'
 import type { Adapter, ProblemName } from './adapter.ts'
 import { LogModel } from './log-model.ts'
 import { createViolation, type Model } from './model.ts'
+import { OpenUpdates } from './open-updates.ts'
 import {
   declareReplicas,
   isProgrammingError,
@@ -39,6 +40,7 @@ export class Replicas {
   readonly reads = new Map<string, readonly string[]>()
   /** Why the latest request of each kind that failed did so. */
   readonly errors = new Map<RequestKind, string>()
+  readonly openUpdates = new OpenUpdates()
   private readonly sim: Sim
   private readonly adapter: Adapter<unknown>
   private readonly isConsensus: boolean
@@ -130,11 +132,12 @@ export class Replicas {
   async read(name: string): Promise<void> {
     const epoch = this.readEpochs.get(name)
     const isProgram = this.adapter.program !== undefined
+    const noteEffects = this.openUpdates.beginRead(name)
     let result: unknown
     const observe = () => {
       if (epoch !== this.readEpochs.get(name)) return
       const items = this.toItems(result)
-      const { describer } = findCurrentNode()!
+      const { describer, instance } = findCurrentNode()!
       // Most reads are routine, and left out of the timeline.
       if (describer !== undefined && !equal(items, this.reads.get(name) ?? []))
         describer.addEffect(`${name} has ${abbreviate(items, readLength)}`)
@@ -147,6 +150,7 @@ export class Replicas {
       if (!isProgram)
         for (const item of items) refuseSharedMemory(name, item, this.origins.get(item)!)
       this.model.observe(name, items)
+      noteEffects(items, instance.environment.now)
       this.forgetReads(name)
       this.reads.set(name, items)
     }
@@ -178,12 +182,15 @@ export class Replicas {
     chooseItem: (value: unknown) => Promise<string | undefined>,
   ): Promise<boolean> {
     let acknowledge: (() => void) | undefined
+    let noteSettled: (() => void) | undefined
     const hasReturned = await this.request(name, f, async (value) => {
       const item = await chooseItem(value)
       if (item === undefined) return
       const { describer, instance } = findCurrentNode()!
       describer?.addEffect(`calls ${f} with ${item}`)
-      if (f === 'submit') this.origins.set(item, { node: name, at: instance.environment.now })
+      const { now } = instance.environment
+      if (f === 'submit') this.origins.set(item, { node: name, at: now })
+      noteSettled = this.openUpdates.add({ node: name, f, item, calledAt: now })
       const onAcknowledged = this.model[f]!(item)
       await (this.nodes.get(name) ?? this.sim).record(
         { f, value: item, ...(this.adapter.program && { at: name }) },
@@ -193,6 +200,7 @@ export class Replicas {
       )
       acknowledge = onAcknowledged
     })
+    noteSettled?.()
     if (!hasReturned || acknowledge === undefined) return false
     acknowledge()
     return true

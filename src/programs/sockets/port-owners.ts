@@ -34,6 +34,8 @@ interface Port {
 }
 
 export class PortOwners {
+  /** The latest note on traffic that has missed a port of another node. */
+  missedPortNote: string | undefined
   private readonly ports = new Map<number, Port>()
   private readonly protocol: TransportProtocol
   private readonly isShared: boolean
@@ -81,17 +83,21 @@ export class PortOwners {
     const caller = [...refused].find((node) => !binders.has(node))
     if (caller === undefined || latest === undefined || (this.isShared && !isAmbiguous)) return
     const refusal = `${caller} found nothing on ${this.protocol} port ${number} of its localhost`
-    emitDiagnostic({
-      code: 'unshared-localhost',
-      subject: this.protocol,
-      message: isAmbiguous
-        ? `${refusal}, and several other nodes bind that port. To reach one, use its name as the host, as in ${latest.node}:${number}. The option network.sharedLocalhost routes only a port that one node binds.`
-        : `${refusal}, but ${latest.node} binds that port. Each node has its own localhost. To let nodes call each other there, add the option network: { sharedLocalhost: true }.`,
-    })
+    const message = isAmbiguous
+      ? `${refusal}, and several other nodes bind that port. To reach one, use its name as the host, as in ${latest.node}:${number}. The option network.sharedLocalhost routes only a port that one node binds.`
+      : `${refusal}, but ${latest.node} binds that port. Each node has its own localhost. To let nodes call each other there, add the option network: { sharedLocalhost: true }.`
+    this.missedPortNote = message
+    emitDiagnostic({ code: 'unshared-localhost', subject: this.protocol, message })
   }
 }
 
 const ownersByRun = new WeakMap<object, Record<TransportProtocol, PortOwners>>()
+
+/** Returns the run's latest note on traffic to localhost that has missed a port of another node. */
+export function findMissedPortNote({ environment }: NodeInstance): string | undefined {
+  const owners = ownersByRun.get(environment)
+  return owners?.TCP.missedPortNote ?? owners?.UDP.missedPortNote
+}
 
 export function getPortOwners(host: NodeInstance, protocol: TransportProtocol): PortOwners {
   return getOrCreate(ownersByRun, host.environment, () => ({

@@ -16,8 +16,9 @@ export interface KeyValueAdapter<Server = string> extends Pick<Adapter<Server>, 
   /** A further node, named `server`, such as a router or a registry. It never crashes. */
   readonly server?: NonNullable<Adapter['server']>
   /**
-   * Writes a value. Returning acknowledges it. Throwing, returning `false` or never settling leaves
-   * the outcome open, as a refusal such as "not the leader" must.
+   * Writes a value. Returning acknowledges it. Throwing or returning `false` leaves the outcome open,
+   * as a refusal such as "not the leader" must. Without faults, a write that has taken effect at its
+   * server must settle.
    */
   readonly put: (server: Server, key: string, value: string) => unknown
   /** Returns the value, or `null` or `undefined` for a missing key. Throws if the server refuses. */

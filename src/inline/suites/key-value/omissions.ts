@@ -102,6 +102,8 @@ const changeKinds: Readonly<Record<string, Kind>> = {
 const neverTried = ['disk errors', 'other cluster sizes (servers)']
 const neverChanged = ['fewer members than at the start', 'requests to removed servers']
 
+const peerMessagesLabel = 'messages between servers'
+
 const changeLabels = { completed: 'completed change', open: 'open change' } as const
 
 /**
@@ -112,6 +114,7 @@ export function listTried(run: EndedRun): string[] {
   const { seed } = run.cluster.control.plan
   return [
     run.settings.faults,
+    ...(run.client.traffic.hasPeerMessages ? [peerMessagesLabel] : []),
     ...Object.entries({ ...kinds, ...changeKinds })
       .filter(([, { hasHappened }]) => hasHappened(run))
       .map(([name]) => toLabel(name)),
@@ -120,6 +123,10 @@ export function listTried(run: EndedRun): string[] {
         `${changeLabels[isComplete(change) ? 'completed' : 'open']}: ${index} of ${seed}`,
     ),
   ]
+}
+
+export function hasHadPeerMessages(tried: ReadonlySet<string>): boolean {
+  return tried.has(peerMessagesLabel)
 }
 
 /** Counts the changes of all runs, each once, however many calls it took. */

@@ -6,14 +6,13 @@ import type { Diagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../../simulator/kernel/time.ts'
 import type { Run } from '../../../simulator/simulation/simulation.ts'
-import { countChanges, listOmissions } from './omissions.ts'
+import { countChanges, hasHadPeerMessages, listOmissions } from './omissions.ts'
 import type { Suite } from './settings.ts'
 
 /** The labels under which a run counts what it has seen. */
 export const runNotes = {
   takeover: 'a follower acknowledges a write',
   noTakeover: 'no follower acknowledges a write',
-  peerMessages: 'the servers have exchanged messages',
   timelyStart: 'the store has started in time',
   slowStart: 'the store has started slowly',
   skipped: 'a fault has preceded the end of setup',
@@ -75,7 +74,7 @@ export function listPassWarnings(
   const timeoutAdvice = `set the option timeout, now ${formatTime(timeout)}, to its longest election timeout`
   const messages = {
     replication:
-      !has(runNotes.peerMessages) &&
+      !hasHadPeerMessages(tried) &&
       'no server sent data to another, so faults of the network between them tested nothing.',
     takeover:
       has(runNotes.noTakeover) &&

@@ -212,6 +212,22 @@ export const roughEpisodes = {
       ])
     },
   },
+  // Only a run without faults shows that a request hangs.
+  'no-faults': {
+    needs: [],
+    draw: (random) => [
+      ...update(random, all, 24),
+      // No later write hides whether these have taken effect.
+      ...[1, 2, 8].flatMap((length) => [...Array.from({ length }, () => put(all)), awaitReplies()]),
+      ...all.flatMap((role) =>
+        (['put', 'cas', 'delete'] as const).flatMap((type): Step[] => [
+          write(role),
+          { type, to: [role], key: 'attempted' },
+          awaitReplies(0.1),
+        ]),
+      ),
+    ],
+  },
   ...fileEpisodes,
   ...handOverEpisodes,
   ...quorumEpisodes,

@@ -21,9 +21,9 @@ const seedsPerRound = 50
 
 /**
  * The runs in a round besides those that change the members. If some episodes do not apply to a
- * store, the others get their runs.
+ * store, those with several runs get their runs.
  */
-const storageRunsMin = 20
+const storageRunsMin = 21
 
 interface RoughPlan {
   readonly quota: NonNullable<RoughSettings['quota']>
@@ -81,8 +81,10 @@ function orderRuns(names: EpisodeName[], sizeCount: number, storageRuns: number)
   const changes = others.filter(changesMembers)
   const storage = others.filter((name) => !changesMembers(name))
   const order = sized.flatMap((name) => Array<EpisodeName>(sizeCount).fill(name))
-  for (let turn = 0; turn < Math.max(storageRuns, storage.length); turn++)
-    order.push(storage[turn % storage.length]!, ...changes.splice(0, 1))
+  const varied = storage.filter((name) => episodes[name].runs !== undefined)
+  for (let turn = 0; storage.length < storageRuns; turn++)
+    storage.push(varied[turn % varied.length]!)
+  for (const name of storage) order.push(name, ...changes.splice(0, 1))
   return [...order, ...changes]
 }
 

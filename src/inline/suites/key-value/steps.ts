@@ -51,8 +51,11 @@ export type Step =
   | LinkStep
   | NodeStep
 
-/** Opens a change of membership. Unless it `overlaps`, it first completes the earlier ones. */
-export type BeginStep = { readonly overlaps?: true } & (
+/**
+ * Opens a change of membership. Unless it `overlaps`, it first ends all faults and completes the
+ * earlier changes. With `keepsFaults`, it does so only if one of their calls has not returned.
+ */
+export type BeginStep = { readonly overlaps?: true; readonly keepsFaults?: true } & (
   | { readonly type: 'start-server'; readonly side?: 'minority' | 'rest' }
   | { readonly type: 'select-leaver'; readonly node: Leaver }
 )
@@ -68,6 +71,11 @@ export type MembershipStep =
   /** Asks the servers in turn until one call returns, and does not wait for that. */
   | { readonly type: 'request-change'; readonly to: readonly Role[] }
   | { readonly type: 'await-change'; readonly lasts: number; readonly load?: Load }
+  /**
+   * Awaits messages between the servers, or only those from or to the servers `of` a role, while a
+   * change is open. Messages that leave together count once.
+   */
+  | { readonly type: 'await-messages'; readonly count: number; readonly of?: Role }
   | { readonly type: 'complete-changes'; readonly load?: Load }
   /** The minority is half of the members, rounded down: the preferred ones, and then the oldest. */
   | { readonly type: 'divide'; readonly preferred: readonly Role[] }
@@ -187,6 +195,8 @@ export function describeStep(step: Step, timeout: Micros): string {
       return `request the change at ${describeRoles(step.to)}`
     case 'await-change':
       return `await the change${step.load ? ', and send requests meanwhile' : ''}`
+    case 'await-messages':
+      return `await ${pluralize(step.count, 'message')} ${step.of ? `from or to ${roleNames[step.of]}` : 'between the servers'}`
     case 'complete-changes':
       return `end all faults, and complete the changes${step.load ? ' while sending requests' : ''}`
     case 'divide':

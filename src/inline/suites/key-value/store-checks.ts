@@ -1,16 +1,21 @@
+import { findMissedPortNote } from '../../../programs/sockets/port-owners.ts'
 import { citeOperations } from '../../../simulator/checkers/history.ts'
 import { formatTime, type Micros, ms } from '../../../simulator/kernel/time.ts'
+import { mustRequestsSettle } from '../hanging-requests.ts'
 import { createViolation } from '../model.ts'
 import { isProgrammingError } from '../replica-nodes.ts'
 import { type Client, describeError } from './client.ts'
 import type { Cluster } from './cluster.ts'
 import { checkConvergence, checkSafety, type Finding } from './consistency.ts'
 import { describeFinding, describeRequests } from './finding-text.ts'
+import { findHangingWrite } from './hanging-writes.ts'
 import { type Poll, poll } from './polling.ts'
 import { hasEnded, isAcknowledged, isOpenWrite, precedes, type Request } from './request.ts'
 import type { RunSettings } from './settings.ts'
 
 const timeAdvice = 'If the store needs longer, raise the option timeout or deadline.'
+const openChangeAdvice =
+  'A change of membership has stayed open, although it was repeated at every server. The store may refuse it, but must go on serving. If the change is already made, addServer and removeServer must return.'
 
 /** A store may take this many times as long to recover as it took to start. */
 const recoveryFactor = 10
@@ -62,7 +67,8 @@ export class StoreChecks {
       if (client.now >= deadline || isProgrammingError(outcome?.reason)) {
         const problem = outcome ? `fails with ${describeError(outcome.reason)}` : 'has not returned'
         const text = `The adapter's setup ${problem} after ${formatTime(client.now)}.`
-        throw client.refuse([text, client.traffic.describeLastReply()], outcome?.reason)
+        const note = findMissedPortNote(client.node.instance) ?? ''
+        throw client.refuse([text, client.traffic.describeLastReply(), note], outcome?.reason)
       }
       await client.sleep(timeout)
     }
@@ -81,7 +87,7 @@ export class StoreChecks {
     if (client.requests.some(isAcknowledged)) throw this.createStall(summary)
     throw this.createStartUpError(
       summary,
-      'Check the port and the request in put, and that the servers know each other. If they call each other at localhost, pass network: { sharedLocalhost: true }.',
+      'Check the port and the request in put, and that the servers know each other.',
     )
   }
 
@@ -140,10 +146,7 @@ export class StoreChecks {
       )
   }
 
-  /**
-   * Once the faults have ended: the store accepts a write, and has kept the earlier ones. It need not
-   * answer if a change has stayed open, because a server that gets no requests may be its leader.
-   */
+  /** Once the faults have ended: the store accepts a write, and has kept the earlier ones. */
   async requireRecovery(): Promise<void> {
     const { client } = this
     const { consistency, timeout } = this.settings
@@ -154,21 +157,35 @@ export class StoreChecks {
       (request) => isAcknowledged(request) || (isLinearizable && request.result),
     )
     const keys = new Set(owed.map(({ key }) => key))
-    const mayStall = client.members.hasOpenChange()
+    const mayStall = this.mayStall()
     if (mayStall) await this.pollWrite()
     else await this.requireWrite()
     const graceEnd = client.now + graceTimeouts * timeout
     const requestCount = client.requests.length
+    let comparesCopies = !isLinearizable
     for (const key of keys) {
-      const isRead = isLinearizable
-        ? await this.request((server) => client.send('get', server, key))
-        : await this.requireConvergence(key, graceEnd)
-      if (isRead) continue
+      if (comparesCopies && (await this.requireConvergence(key, graceEnd))) continue
+      // A server whose removal is open is not compared, but may be the only one that answers.
+      if (comparesCopies && client.members.hasOpenChange()) {
+        comparesCopies = false
+        this.hasSkippedServers = true
+      }
+      if (!comparesCopies && (await this.request((server) => client.send('get', server, key))))
+        continue
       if (mayStall) break
       throw this.createStall(`No read of "${key}" returns`)
     }
     const reads = client.requests.slice(requestCount)
     await client.waitUntil(() => reads.every(hasEnded), timeout)
+  }
+
+  /** In a run without faults or changes of membership: no write hangs that has taken effect. */
+  async requireSettledWrites(): Promise<void> {
+    const { client, settings } = this
+    const applies = () =>
+      client.members.changes.length === 0 && mustRequestsSettle(settings.tolerates)
+    const finding = applies() && (await findHangingWrite(client, settings.timeout, this.deadline))
+    if (finding && applies()) throw this.createError(finding)
   }
 
   /**
@@ -180,7 +197,7 @@ export class StoreChecks {
     const { client, cluster } = this
     const histories = [...client.requestsByKey]
     if (this.settings.consistency !== 'linearizable' || !cluster.areAllUp()) return
-    if (client.members.hasOpenChange()) return
+    if (this.mayStall()) return
     if (!histories.some(([, requests]) => hasOverwrite(requests))) return
     for (const [key, requests] of histories) {
       const failed = requests.findLast(isOpenWrite)
@@ -188,6 +205,15 @@ export class StoreChecks {
       const stall = this.describeStall(`No write of "${key}" is acknowledged`)
       throw this.createError({ ...stall, requests: [failed, ...stall.requests] })
     }
+  }
+
+  /**
+   * While a change is open, it is not known which servers the store needs. So all must be up, and no
+   * possible member may have stopped getting requests.
+   */
+  private mayStall(): boolean {
+    const { members } = this.client
+    return members.hasOpenChange() && (!this.cluster.areAllUp() || members.hasUnconfirmedRemoval())
   }
 
   /**
@@ -272,7 +298,9 @@ export class StoreChecks {
       property: 'clients make progress',
       summary: `${summary} within ${formatTime(this.deadline)} without new faults. The last requests`,
       requests: this.client.members.serving.flatMap((name) => findLast(name) ?? []),
-      advice: timeAdvice,
+      advice: this.client.members.hasOpenChange()
+        ? `${openChangeAdvice} ${timeAdvice}`
+        : timeAdvice,
     }
   }
 
@@ -291,7 +319,9 @@ export class StoreChecks {
     }
     if (!settings.isAdapterCheck) return this.createError(finding)
     const isQuoted = stall.requests.some(({ reply }) => reply !== undefined)
-    const lines = [!isQuoted && client.traffic.describeLastReply(), advice, timeAdvice]
+    // A usage error is printed without the run's notes.
+    const note = findMissedPortNote(client.node.instance)
+    const lines = [!isQuoted && client.traffic.describeLastReply(), note, advice, timeAdvice]
     return client.refuse([
       describeFinding({ ...finding, advice: lines.filter(Boolean).join('\n') }, []),
     ])

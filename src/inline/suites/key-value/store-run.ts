@@ -82,10 +82,10 @@ export class StoreRun {
     await cluster.endFaults()
     await client.sleep(Math.max(timeout / 2, (faultPeriod?.end ?? 0) - client.now))
     await checks.requireRecovery()
+    await checks.requireSettledWrites()
     if (settings.isRough) await checks.requireWritableKeys()
     client.node.run.tried = listTried({ client, cluster, interruptions, settings })
     if (checks.hasSkippedServers) this.note(runNotes.skippedServers)
-    if (client.traffic.hasPeerMessages) this.note(runNotes.peerMessages)
     if (checks.startUpTime > 0)
       this.note(
         checks.startUpTime > startUpTimeoutsMax * timeout
@@ -154,11 +154,12 @@ export class StoreRun {
         const requests = client.requests.slice(this.episodeStart)
         return client.waitUntil(() => requests.every(hasEnded), this.scale(step.lasts))
       }
-      case 'await-message':
-        return this.awaitMessage(
-          cluster.selectRunning([step.from]),
-          cluster.selectRunning([step.to]),
-        )
+      case 'await-message': {
+        const senders = cluster.selectRunning([step.from])
+        const recipients = cluster.selectRunning([step.to])
+        await this.awaitMessage((from, to) => senders.includes(from) && recipients.includes(to))
+        return
+      }
       case 'heal':
         return cluster.healLinks()
       case 'slow':
@@ -191,6 +192,8 @@ export class StoreRun {
         const isComplete = () => !this.client.members.hasOpenChange()
         return this.createWait(step.load)(isComplete, this.scale(step.lasts))
       }
+      case 'await-messages':
+        return this.awaitChangeMessages(step.count, step.of)
       case 'complete-changes':
         return operator.complete(this.createWait(step.load))
       case 'divide':
@@ -249,21 +252,28 @@ export class StoreRun {
         client.send(kind, server, client.chooseKey(kind === 'put' ? 'fresh' : 'acknowledged')),
       isEager: kind === 'get',
     })
-    if (kind === 'put') this.note(success ? runNotes.takeover : runNotes.noTakeover)
+    if (kind === 'put' && servers.length > 0)
+      this.note(success ? runNotes.takeover : runNotes.noTakeover)
   }
 
-  private async awaitMessage(
-    senders: readonly string[],
-    recipients: readonly string[],
-  ): Promise<void> {
+  private async awaitChangeMessages(count: number, role?: Role): Promise<void> {
+    const servers = role && this.cluster.selectRunning([role])
+    const matches = (...ends: string[]) => servers?.some((name) => ends.includes(name)) ?? true
+    for (let left = count; left > 0 && this.client.members.hasOpenChange(); left--)
+      if (!(await this.awaitMessage(matches))) return
+  }
+
+  /** Returns false if none is sent within a timeout. */
+  private async awaitMessage(matches: (from: string, to: string) => boolean): Promise<boolean> {
     const { client } = this
     let isSent = false
     client.traffic.onPeerMessage = (from, to) => {
-      isSent ||= senders.includes(from) && recipients.includes(to)
+      isSent ||= matches(from, to)
       if (isSent) client.notify()
     }
     await client.waitUntil(() => isSent, this.scale(1))
     client.traffic.onPeerMessage = null
+    return isSent
   }
 
   private scale(timeouts: number): Micros {

@@ -166,6 +166,29 @@ describe('a pass', () => {
     )
   })
 
+  it('of one server has no warning on replication if servers join', { tags: 'slow' }, async () => {
+    const values = (node) => node.load('values') ?? {}
+    const adapter = {
+      start(node) {
+        node.onMessage(({ key, value }) => {
+          if (value) node.save('values', { ...values(node), [key]: value })
+          return values(node)[key] ?? null
+        })
+        return node
+      },
+      put: (node, key, value) => node.call('n1', { key, value }),
+      get: (node, key) => node.call('n1', { key }),
+    }
+    const options = { seeds: 3, servers: [1], diagnostics: 'error' }
+    expect(listKeys((await fail(adapter, options)).diagnostics)).toEqual([
+      'not-exercised:replication',
+    ])
+    await check(
+      { ...adapter, addServer: (node, name) => node.call(name, { key: 'x' }) },
+      { ...options, seeds: 5 },
+    )
+  })
+
   it('warns if setup outlasts the time before the faults', async () => {
     const options = {
       ...only('lossy'),

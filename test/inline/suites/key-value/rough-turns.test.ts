@@ -21,6 +21,12 @@ it('every rough episode has a default run', () => {
   expect(drawn).toEqual(new Set(Object.keys(roughEpisodes)))
 })
 
+it('the runs of episodes that do not apply go to those that draw their course', () => {
+  const names = listRuns({ start() {} }).map(({ faults }) => faults)
+  expect(names.filter((name) => name === 'no-faults')).toHaveLength(1)
+  expect(names.filter((name) => name === 'catch-up')).toHaveLength(5)
+})
+
 it('every episode has its first run before any has its second', () => {
   const seeds = listRuns(plain).map(({ seed }) => seed.split(' of ')[0])
   expect(seeds).toEqual(seeds.toSorted())
@@ -33,10 +39,10 @@ describe.each([1, 1_001, 8])('from the number %i', (firstNumber) => {
   it.each([
     ['programs', plain],
     ['async nodes', { start() {} }],
-  ])('a store of %s has twenty runs in a round, and each episode numbers its own', (_, adapter) => {
+  ])('a store of %s has 21 runs in a round, and each episode numbers its own', (_, adapter) => {
     const counts = {}
     const runs = listRuns(adapter, options)
-    expect(runs).toHaveLength(40)
+    expect(runs).toHaveLength(42)
     for (const { seed, faults } of runs) {
       counts[faults] = (counts[faults] ?? 0) + 1
       expect(seed).toBe(`rough run ${firstNumber + counts[faults] - 1} of ${faults}`)

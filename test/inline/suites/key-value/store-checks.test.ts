@@ -64,6 +64,23 @@ describe('a mistake in the adapter is a usage error', () => {
     expect(error.name).toBe('UsageError')
   })
 
+  it.each([false, true])(
+    'one port of localhost on all servers, with sharedLocalhost: %s',
+    async (sharedLocalhost) => {
+      const put = (_, key, value) => request('localhost', key, value)
+      const options = { deadline: seconds(1), network: { sharedLocalhost } }
+      const { message } = await fail({ ...files, put }, options)
+      expect(message).toContain('several other nodes bind that port')
+      expect(message).not.toContain('sharedLocalhost: true')
+    },
+  )
+
+  it.each(['put', 'setup'])('a %s at a port of localhost that is not shared', async (member) => {
+    const adapter = { ...files, [member]: () => request('localhost', 'k', 'v') }
+    const { message } = await fail(adapter, { deadline: seconds(1), servers: [1] })
+    expect(message).toContain('sharedLocalhost: true')
+  })
+
   it('a timeout in milliseconds', async () => {
     const error = await fail(createSingleCopyStore({ startUpMs: 3_000 }), { timeout: 5_000 })
     expect(error.message).toContain('ms(5000)')

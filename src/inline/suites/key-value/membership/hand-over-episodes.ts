@@ -39,7 +39,6 @@ import {
   settle,
   start,
   unchanged,
-  work,
 } from './change-scripts.ts'
 
 const rewriteAll = (to: readonly Role[]): Step => ({ type: 'rewrite-all', to })
@@ -52,9 +51,10 @@ function disturbChanges(
   random: Random,
   tolerates: Tolerance,
   disturbances: readonly Disturbance[],
+  initialKeys = keyCount,
 ): Step[] {
   return [
-    ...fill(),
+    ...fill(initialKeys),
     ...repeat(random, disturbances.length, (index) => [
       index % 2 === 0 ? start : leave(random.pick(['oldest', 'leader', 'second'])),
       ...disturbances[index]!(random, tolerates),
@@ -66,49 +66,82 @@ function disturbChanges(
   ]
 }
 
-/** Stops the victims, or else cuts them off. */
-function takeDown(random: Random, tolerates: Tolerance, victims: readonly Role[]): Step {
-  return mayStopAny(tolerates) ? stop(drawStop(random, tolerates), victims) : cutOff(victims)
+/** Long enough for a store's own timeouts to fire, which may be several election timeouts. */
+const outageTimeouts = 5
+
+/** The ranges from which three changes draw how many messages pass before their outage. */
+const messageRanges = {
+  any: [
+    [1, 6],
+    [7, 12],
+    [13, 24],
+  ],
+  changed: [
+    [1, 4],
+    [5, 6],
+    [7, 10],
+  ],
+} as const
+
+const awaitMessages = (count: number, of?: Role): Step => ({
+  type: 'await-messages',
+  count,
+  ...(of && { of }),
+})
+
+/** A server that restarts while it is cut off has only its disk to go by. */
+type Outage = 'cut off' | 'stopped' | 'restarted and cut off'
+
+/** After the point, the victim is away for long, and all keys change before it returns. */
+const interrupt =
+  (victim: Role, how: Outage, point: Step): Disturbance =>
+  (random, tolerates) => {
+    const victims = [victim]
+    const halt = stop(drawStop(random, tolerates), victims)
+    const outages = {
+      'cut off': [cutOff(victims)],
+      stopped: [halt],
+      'restarted and cut off': [halt, cutOff(victims), restart(victims)],
+    }
+    return [
+      slow,
+      request(),
+      point,
+      ...outages[mayStopAny(tolerates) ? how : 'cut off'],
+      wait(outageTimeouts),
+      rewriteAll(everyone),
+    ]
+  }
+
+/** For three additions and three removals, in turn. */
+function drawInterruptions(random: Random): Disturbance[] {
+  const drawThree = (victims: readonly Role[], of?: 'changed') => {
+    const outages = random.shuffle<Outage>(['cut off', 'stopped', 'restarted and cut off'])
+    const ranges = random.shuffle([...messageRanges[of ?? 'any']])
+    return random.shuffle([...victims]).map((victim, index) => {
+      const [min, max] = ranges[index]!
+      return interrupt(victim, outages[index]!, awaitMessages(random.int(min, max), of))
+    })
+  }
+  const additions = drawThree(['changed', ...random.sample(everyone, 2)], 'changed')
+  const removals = drawThree(['changed', ...random.sample(all, 2)])
+  return additions.flatMap((addition, index) => [addition, removals[index]!])
 }
 
 /** The victims miss the beginning of the change, and no request notifies them of it. */
 const missStart =
   (victims: readonly Role[]): Disturbance =>
-  (random, tolerates) => [
-    mayStopAny(tolerates) ? stop('kill', victims) : cutOff(victims),
-    request(),
-    wait(mayStopAny(tolerates) ? random.pick([0.2, 1]) : 2),
-  ]
+  (random) => [stop('kill', victims), request(), wait(random.pick([0.2, 1]))]
 
-/** The victims go away after some messages of the change. */
-const interrupt =
-  (victims: readonly Role[], how?: 'cut off'): Disturbance =>
-  (random, tolerates) => [
-    slow,
-    request(),
-    ...Array.from(
-      { length: random.pick([1, 2, 3, 4, 6, 9]) },
-      (): Step => ({ type: 'await-message', from: 'unchanged', to: 'changed' }),
-    ),
-    how === 'cut off' ? cutOff(victims) : takeDown(random, tolerates, victims),
-    work(random, unchanged, random.pick([0.2, 2])),
-    // A server that has just restarted may not know which keys it has given away.
-    ...(random.chance(1, 2) ? [restart(victims), wait(0.02), rewriteAll(all)] : []),
-  ]
-
-/** For three additions and three removals, in turn. */
-function drawInterruptions(random: Random): Disturbance[] {
-  const common = [interrupt(changed), interrupt(everyone)]
-  const additions = random.sample([...common, interrupt(leader), interrupt(changed, 'cut off')], 2)
-  const removals = random.sample(
-    [...common, missStart(second), interrupt(second), interrupt(second, 'cut off')],
-    3,
-  )
-  return [missStart(changed), ...additions].flatMap((addition, index) => [
-    addition,
-    removals[index]!,
-  ])
-}
+/** A server that has just restarted may not know which keys it has given away. */
+const restartMidway: Disturbance = (random, tolerates) => [
+  slow,
+  request(),
+  awaitMessages(random.int(1, 10), 'changed'),
+  ...restartAll(random, tolerates),
+  wait(0.02),
+  rewriteAll(all),
+]
 
 /** Writes go on, and reach a bare majority, while the changed server is out of reach. */
 const blockHandOver: Disturbance = (random) => [
@@ -191,8 +224,21 @@ export const handOverEpisodes = {
   'interrupted-change': {
     needs: [],
     needsMethod: 'addServer',
-    runs: 2,
-    draw: (random, tolerates) => disturbChanges(random, tolerates, drawInterruptions(random)),
+    runs: 4,
+    draw: (random, tolerates) =>
+      disturbChanges(random, tolerates, drawInterruptions(random), 2 * keyCount),
+  },
+  'restarts-in-change': {
+    needs: ['crashes', 'majorityCrashes'],
+    needsMethod: 'addServer',
+    draw: (random, tolerates) =>
+      disturbChanges(random, tolerates, [
+        missStart(changed),
+        restartMidway,
+        restartMidway,
+        missStart(second),
+        missStart(changed),
+      ]),
   },
   'stuck-hand-over': {
     needs: ['partitions'],

@@ -57,6 +57,11 @@ export class Members {
     return !this.changes.every(isComplete)
   }
 
+  /** Whether a removal has returned, which an overlapping change may have undone. */
+  hasUnconfirmedRemoval(): boolean {
+    return this.confirmed.some((name) => !this.serving.includes(name))
+  }
+
   /** Only these get faults. A removed server must not restart, because a server may join by starting. */
   listRunning(): string[] {
     const joining = this.listOpenChanges().filter(({ method }) => method === 'addServer')

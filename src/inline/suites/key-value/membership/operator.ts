@@ -1,9 +1,11 @@
 // Adds and removes servers, as a careful operator would. A call that has failed may still take
 // effect, and a call with a whole list of members may undo another. So if two changes have been open
 // at once, only a repetition completes either, after all faults and earlier calls have ended. No
-// server is switched off while any change is open. A store may refuse a change for ever; the run then
-// keeps its servers, and makes no further change.
+// server is switched off while any change is open. A store may refuse a change at every server for
+// ever; the run then keeps its servers, and makes no further change.
 
+import { difference } from '../../../../problems/node-lists.ts'
+import { appendTo } from '../../../../simulator/data/collections.ts'
 import type { Micros } from '../../../../simulator/kernel/time.ts'
 import type { Client, Wait } from '../client.ts'
 import type { Cluster } from '../cluster.ts'
@@ -31,6 +33,8 @@ export class Operator {
   /** Whether a change has begun since the latest `complete`. */
   private hasWork = false
   private hasGivenUp = false
+  /** The servers at which `complete` has repeated each change. */
+  private readonly repeatedAt = new Map<Change, string[]>()
 
   constructor(client: Client, cluster: Cluster, settings: RunSettings) {
     this.client = client
@@ -43,15 +47,15 @@ export class Operator {
   async begin(step: BeginStep): Promise<void> {
     const { client, cluster, members } = this
     // Not only by a step of its own, which shrinking could remove.
-    if (!step.overlaps || this.settings.tolerates.overlappingChanges === false)
-      await this.complete()
+    const mayOverlap = step.overlaps && this.settings.tolerates.overlappingChanges !== false
+    if (!mayOverlap && !(step.keepsFaults && this.isIdle())) await this.complete()
     const isAddition = step.type === 'start-server'
     const name = isAddition ? this.selectNewServer() : this.selectLeaver(step.node)
     if (name === undefined || this.hasGivenUp) return
     const open = members.listOpenChanges()
     for (const call of open.flatMap(({ calls }) => calls)) call.isConclusive = false
     const method = isAddition ? 'addServer' : 'removeServer'
-    const overlaps = open.length > 0
+    const overlaps = !this.isIdle()
     members.changes.push({ method, name, begunAt: client.now, overlaps, calls: [] })
     this.hasWork = true
     cluster.noteChange(name, isAddition ? step.side : undefined)
@@ -74,14 +78,20 @@ export class Operator {
     await this.cluster.endFaults()
     await this.awaitEarlierCalls(wait)
     if (this.members.hasOpenChange()) await wait(() => false, this.scale(recoveryTimeouts))
-    const end = this.client.now + this.settings.deadline
+    let end = this.client.now + this.settings.deadline
     for (let round = 0; ; round++) {
       const open = this.members.listOpenChanges()
       if (open.length === 0) return this.switchRemovedServersOff()
-      this.hasGivenUp = this.client.now >= end
+      if (this.client.now < end) {
+        // A store may accept one open change only after the other.
+        const servers = new Set([...this.cluster.select(['leader']), ...this.members.serving])
+        await this.repeat(open[round % open.length]!, [...servers], round, wait)
+        continue
+      }
+      await this.repeatAtOtherServers(open, wait)
+      this.hasGivenUp = !open.some(isComplete)
       if (this.hasGivenUp) return
-      // A store may accept one open change only after the other.
-      await this.repeat(open[round % open.length]!, round, wait)
+      end = this.client.now + this.settings.deadline
     }
   }
 
@@ -98,6 +108,12 @@ export class Operator {
           this.client.traffic.describeLastReply(),
         ])
     }
+  }
+
+  /** Whether no earlier call can still take effect, as one that has failed may. */
+  private isIdle(): boolean {
+    const haveReturned = this.recentCalls.every(({ returnedAt }) => returnedAt !== undefined)
+    return haveReturned && !this.members.hasOpenChange()
   }
 
   /** The last of a new server's `nodes` must be there, because it may be its seed. */
@@ -131,12 +147,25 @@ export class Operator {
     }
   }
 
-  /** Calls each member once. */
-  private async repeat(change: Change, round: number, wait: Wait): Promise<void> {
-    const { members } = this
+  /** The last resort: a server that joins or leaves may be the leader by now. */
+  private async repeatAtOtherServers(changes: readonly Change[], wait: Wait): Promise<void> {
+    for (const change of changes) {
+      const servers = difference(this.members.listRunning(), this.repeatedAt.get(change) ?? [])
+      if (servers.length > 0) await this.repeat(change, servers, 0, wait)
+    }
+  }
+
+  /** Calls each server once. */
+  private async repeat(
+    change: Change,
+    servers: readonly string[],
+    round: number,
+    wait: Wait,
+  ): Promise<void> {
     const isDone = () => isComplete(change)
-    for (const server of new Set([...this.cluster.select(['leader']), ...members.serving])) {
+    for (const server of servers) {
       if (isDone()) break
+      appendTo(this.repeatedAt, change, server)
       this.call(change, server, true)
       const call = change.calls.at(-1)!
       await wait(() => isDone() || hasCallEnded(call), this.settings.deadline)

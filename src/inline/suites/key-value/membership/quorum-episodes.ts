@@ -2,11 +2,14 @@
 // only if two groups both count as a majority, so the scripts end with writes on both sides of a
 // partition.
 
-import { repeat, update } from '../rough-scripts.ts'
+import type { Tolerance } from '../../../../conformance/fault-profiles.ts'
+import type { Random } from '../../../../simulator/kernel/random.ts'
+import { handOver, repeat, restart, stop, update } from '../rough-scripts.ts'
 import {
   all,
   awaitReplies,
   cut,
+  drawStop,
   type Episode,
   first,
   followers,
@@ -17,12 +20,14 @@ import {
   second,
   wait,
 } from '../step-builders.ts'
-import type { Step } from '../steps.ts'
+import type { BeginStep, Role, Step } from '../steps.ts'
 import {
   awaitChange,
   changeUnderLoad,
+  complete,
   cutOff,
   divide,
+  everyone,
   fill,
   findLeader,
   grow,
@@ -37,6 +42,7 @@ import {
   settle,
   start,
   startOn,
+  unchanged,
 } from './change-scripts.ts'
 
 /** Both sides get a write, and then a read of the later one. */
@@ -76,6 +82,32 @@ function deposeSecond(): Step[] {
   return [cutOff(second), poll(first, 'put'), wait(1), heal, wait(2)]
 }
 
+/** Enough writes that the earlier changes are known only from a snapshot. */
+function compactLogs(random: Random, to: readonly Role[] = everyone): Step[] {
+  // Many stores compact their logs on a timer.
+  return [...update(random, to, 32), wait(1)]
+}
+
+/**
+ * The second half misses an addition and the next change, so its majorities need not overlap with the
+ * current ones. A server that has been removed still runs.
+ */
+function missTwoChanges(tolerates: Tolerance, next: BeginStep): Step[] {
+  const early: BeginStep = { ...next, keepsFaults: true }
+  return [
+    findLeader,
+    ...[start, tolerates.overlappingChanges === false ? early : overlap(early)].flatMap((begin) => [
+      begin,
+      cutOff(second),
+      request([...leader, ...first]),
+      awaitChange(2),
+      wait(0.2),
+    ]),
+    divide('second', 'first'),
+    ...split(),
+  ]
+}
+
 export const quorumEpisodes = {
   // The oldest servers were a majority at the start, and are a minority after two additions.
   'grow-and-shrink': {
@@ -99,6 +131,43 @@ export const quorumEpisodes = {
       ...changeUnderLoad(random, leave('leader')),
       leave('newest'),
       request(),
+    ],
+  },
+  'missed-changes': {
+    needs: ['partitions'],
+    needsMethod: 'addServer',
+    runs: 2,
+    draw: (random, tolerates) => [
+      ...missTwoChanges(tolerates, leave('first')),
+      // Its leader may be a server that it has never heard of.
+      ...handOver('second'),
+      settle,
+      ...missTwoChanges(tolerates, random.pick([start, leave('leader')])),
+      // It learns of the changes only from a snapshot.
+      ...compactLogs(random, rest),
+      heal,
+      wait(2),
+      ...split(),
+    ],
+  },
+  // The original servers may fall back on the members with which they were started.
+  'compacted-changes': {
+    needs: ['crashes', 'majorityCrashes'],
+    needsMethod: 'addServer',
+    draw: (random, tolerates) => [
+      ...[start, start].flatMap((begin) => [begin, request(), complete]),
+      ...compactLogs(random),
+      divide(),
+      ...[minority, unchanged].flatMap((victims) => [
+        cut(minority, rest),
+        stop(drawStop(random, tolerates), victims),
+        restart(victims),
+        ...split(),
+      ]),
+      settle,
+      ...[leave('oldest'), leave('oldest')].flatMap((begin) => [begin, request(), complete]),
+      ...compactLogs(random),
+      ...restartAll(random, tolerates),
     ],
   },
   // A leader that is cut off gets two changes in a row, with which it would have a majority.

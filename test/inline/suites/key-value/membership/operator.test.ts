@@ -1,5 +1,6 @@
-import { ms, seconds } from 'lightcone'
+import { crash, ms, seconds } from 'lightcone'
 import { describe, expect, it } from 'vitest'
+import { findCurrentNode } from '../../../../../src/inline/run/incarnation.ts'
 import { simulateVariants } from '../../../../../src/inline/simulated.ts'
 import { changesMembers, episodes } from '../../../../../src/inline/suites/key-value/episodes.ts'
 import { StoreRun } from '../../../../../src/inline/suites/key-value/store-run.ts'
@@ -32,7 +33,7 @@ async function logSteps(steps, change?, members = {}) {
     isRough: true,
   }
   await simulateVariants(
-    { seed: 1, corpus: false, operations: () => steps },
+    { seed: 1, corpus: false, budget: 0, operations: () => steps },
     (sim) => new StoreRun(sim, settings).run(),
     () => ({}),
     { listLaterNodes: () => settings.spares },
@@ -43,6 +44,12 @@ async function logSteps(steps, change?, members = {}) {
 function readRun({ log, control }) {
   const switchedOff = control.faultLog.entries.filter(({ fault }) => fault.type === 'remove')
   return { log, switchedOff, faults: control.faultLog.entries }
+}
+
+/** Refuses the change, and ends the new server for good. */
+function exitJoiner({ name }): never {
+  findCurrentNode()!.instance.environment.control.inject(crash(name))
+  refuse()
 }
 
 const select = (log: Entry[], type, method?) =>
@@ -128,18 +135,61 @@ describe('a list of steps, as shrinking may leave it,', () => {
   it.each([
     ['settle', { type: 'settle', rotation: 0 }],
     ['exclude', { type: 'exclude', role: 'first' }],
-  ])('demands no write in %s while a change is open', async (_, step) => {
-    const run = await logSteps([start, request, step], refuse, { put: refuse })
+  ])('demands no write in %s while a change is open and a server is down', async (_, step) => {
+    const run = await logSteps([start, request, step], exitJoiner, { put: refuse })
     expect(listChanged(run)).toEqual([])
   })
 
-  it('demands no write of a refused key while a change is open', async () => {
+  it('demands a write of a refused key although a change is open, unless a server is down', async () => {
     const { put } = createLoggedStore().adapter
     const putEarly = (node, key, value) =>
-      /^v[12]$/.test(value) ? put(node, key, value) : refuse()
+      key !== 'x' || /^v[12]$/.test(value) ? put(node, key, value) : refuse()
     const write = { type: 'write', to: 'leader', key: 'shared' }
     const steps = [write, write, start, { type: 'wait', lasts: 2 }, write]
-    expect(listChanged(await logSteps(steps, refuse, { put: putEarly }))).toEqual([])
+    await expect(logSteps(steps, refuse, { put: putEarly })).rejects.toThrow('No write of "x"')
+    expect(listChanged(await logSteps(steps, exitJoiner, { put: putEarly }))).toEqual([])
+  })
+
+  it('demands no write while a removal that has returned may have been undone', async () => {
+    const { put } = createLoggedStore().adapter
+    const returnOnce = (call, log) => call.name !== 'n5' && countCalls(log, call) === 1
+    const putEarly = (node, key, value) => (value === 'v1' ? put(node, key, value) : refuse())
+    const write = { type: 'write', to: 'leader', key: 'fresh' }
+    const overlapping = [start, { ...leave('oldest'), overlaps: true }, request, request]
+    const run = await logSteps([write, start, request, ...overlapping], returnOnce, {
+      put: putEarly,
+    })
+    expect(listChanged(run)).toEqual(['n4', 'n1'])
+  })
+
+  describe('keeps the faults between two changes', () => {
+    const cut = { type: 'partition', from: ['second'], to: ['leader'] }
+    const next = { ...leave('first'), keepsFaults: true }
+    const pause = { type: 'wait', lasts: 1 }
+    const logChanges = async (second, change?) => {
+      const probe = async (call, log) => {
+        if (call.server === 'n1' && call.method === 'removeServer') {
+          const [{ status }] = await Promise.allSettled([call.node.call('n3', 'hello', ms(50))])
+          log.push({ type: 'probe', reachesN3: status === 'fulfilled' })
+        }
+        return change?.(call, log)
+      }
+      const { log } = await logSteps([cut, start, request, pause, second, request, pause], probe)
+      return select(log, 'probe').map(({ reachesN3 }) => reachesN3)
+    }
+    const refuseFirst = (call, log) => call.name !== 'n4' || countCalls(log, call) > 1
+
+    it('if all calls of the first have returned', async () => {
+      expect(await logChanges(next)).toEqual([false])
+    })
+
+    it('but not if one has failed, and may still take effect', async () => {
+      expect(await logChanges(next, refuseFirst)).toEqual([true])
+    })
+
+    it('or else repeats the second, as after an overlap', async () => {
+      expect(await logChanges({ ...next, overlaps: true }, refuseFirst)).toEqual([false, true])
+    })
   })
 
   it('starts no server after a change that never returned', async () => {
@@ -246,21 +296,36 @@ describe('a change that never returns', { tags: 'slow' }, () => {
     expect(switchedOff).toEqual([])
   })
 
-  it.each(['linearizable', 'read-after-write', 'eventual'])(
-    'may leave a store that is %s without a member that answers',
-    async (consistency) => {
-      const { put, get } = createLoggedStore().adapter
-      const guard = (request) => async (node, key, value) =>
-        (await node.call('server', { key: 'leader' })) ? refuse() : request(node, key, value)
-      const moveLeader = async ({ node, name }) => {
-        await node.call('server', { key: 'leader', value: name })
-        refuse()
+  describe.each(['linearizable', 'read-after-write', 'eventual'])('as %s', (consistency) => {
+    const { put, get } = createLoggedStore().adapter
+    const findLeader = (node) => node.call('server', { key: 'leader' })
+    const guard = (request) => async (node, key, value) =>
+      ((await findLeader(node)) ?? node.name) === node.name ? request(node, key, value) : refuse()
+    const members = { consistency, put: guard(put), get: guard(get) }
+    const makeLeader = ({ node, name }) => node.call('server', { key: 'leader', value: name })
+
+    it('fails a store that stops answering', async () => {
+      const stick = (call) => makeLeader(call).then(refuse)
+      const fails = /clients make progress.*repeated at every server/s
+      const { log } = await logRun('grow-and-shrink', stick, { ...options, fails }, members)
+      expect(select(log, 'call').at(-1)!.server).toBe('n4')
+    })
+
+    it('is completed by the new server, if that has become the leader', async () => {
+      const change = async (call) => {
+        if (!(await findLeader(call.node))) await makeLeader(call)
+        return call.server === 'n4' || refuse()
       }
-      const members = { consistency, put: guard(put), get: guard(get) }
-      const { log } = await logRun('grow-and-shrink', moveLeader, options, members)
-      expect(select(log, 'start').at(-1)!.server).toBe('n4')
-    },
-  )
+      const { log } = await logRun('overlapping-changes', change, options, members)
+      expect(select(log, 'return').map(({ name }) => name)).toEqual(['n4', 'n5'])
+    })
+
+    it('passes a leader that refuses to leave, and goes on serving', async () => {
+      const change = (call) => call.method === 'addServer' || makeLeader(call).then(refuse)
+      const { log } = await logRun('replace-all', change, options, members)
+      expect(select(log, 'return').map(({ name }) => name)).toEqual(['n4'])
+    })
+  })
 
   it('leaves its server out of the final comparison', async () => {
     const dropData = ({ method, name, node }) => {

@@ -1,0 +1,181 @@
+import { percent, seconds } from 'lightcone'
+import { checkConformance } from 'lightcone/inline'
+import { describe, expect, it } from 'vitest'
+import { findEffect } from '../../../src/inline/suites/key-value/hanging-writes.ts'
+import { OpenUpdates } from '../../../src/inline/suites/open-updates.ts'
+import { createLoggedStore, selectRun } from './key-value/membership/stores.ts'
+
+const fails = /'requests settle' is violated/
+const never = () => new Promise(() => {})
+const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
+const calm = { corpus: false, seed: 1, servers: [3], swarm: { faults: ['none'], outage: [1] } }
+
+/** A list on `server`. `finish` runs after each update of the kind `slow`. */
+function createList(problem, finish, slow = 'submit') {
+  const update = (kind) => async (node, item) => {
+    await node.call('server', { [kind]: item })
+    // The suite's last requests must be acknowledged.
+    if (kind === slow && item.startsWith('item')) await finish()
+  }
+  return {
+    server(node) {
+      const [added, removed] = [new Set(), new Set()]
+      node.onMessage(({ submit, remove }) => {
+        if (submit) added.add(submit)
+        if (remove) removed.add(remove)
+        return [...added].filter((item) => !removed.has(item))
+      })
+    },
+    start: (node) => node,
+    submit: update('submit'),
+    ...(problem === 'sync' && { remove: update('remove') }),
+    async read(node) {
+      const items = await node.call('server', {}).catch(never)
+      return problem === 'consensus' ? items[0] : items
+    },
+  }
+}
+
+describe.each(['sync', 'replicated-log', 'consensus'])('in %s', { tags: 'slow' }, (problem) => {
+  const check = (adapter, options = {}) =>
+    checkConformance(problem, adapter, { ...calm, ...options })
+  const hanging = createList(problem, never)
+
+  it('a submit that has taken effect must settle', () => check(hanging, { fails }))
+
+  it('it may take until the deadline', async () => {
+    const slow = createList(problem, () => sleep(20_000))
+    await check(slow, { deadline: seconds(21) })
+    await check(slow, { fails })
+  })
+
+  it('it may reject', () => check(createList(problem, () => Promise.reject(new Error('unknown')))))
+
+  it('a replica may ignore it', () => {
+    const { submit, ...rest } = createList(problem, () => {})
+    const ignores = (node, item) => node.name === 'n2' && item.startsWith('item')
+    return check({
+      ...rest,
+      submit: (node, item) => (ignores(node, item) ? never() : submit(node, item)),
+    })
+  })
+
+  it.each([
+    ['that is tolerated', { tolerates: { hangingRequests: true } }],
+    ['the run has a fault', { swarm: { faults: ['pauses'], outage: [1] } }],
+    ['the network loses messages', { network: { loss: percent(2) } }],
+    ['the network repeats messages', { network: { duplication: percent(2) } }],
+  ])('it may hang if %s', (_, options) => check(hanging, options))
+})
+
+it('a remove that has taken effect must settle', { tags: 'slow' }, () => {
+  const adapter = createList('sync', never, 'remove')
+  return checkConformance('sync', adapter, { ...calm, fails: /'requests settle'.*The remove of/s })
+})
+
+it.each([
+  ['a later read lacks the item', ['remove', 'read'], 5],
+  ['an earlier read lacks it', ['read', 'remove'], undefined],
+  ['another removal may have had that effect', ['remove', 'remove', 'read'], undefined],
+])('when a removal is seen if %s', (_, order, seenAt) => {
+  const updates = new OpenUpdates()
+  const removals = order.map(() => ({ node: 'n1', f: 'remove', item: 'a', calledAt: 0 }))
+  const ends = order.map((step, index) =>
+    step === 'read' ? updates.beginRead('n1') : updates.add(removals[index]),
+  )
+  ends[order.indexOf('read')]([], 5)
+  expect(removals[order.indexOf('remove')].seenAt).toBe(seenAt)
+})
+
+describe('in key-value', { tags: 'slow' }, () => {
+  /** A store on `server`, in which `finish` runs after every second write of one kind. */
+  function createStore(finish, slow = 'put') {
+    const send =
+      (kind) =>
+      async (node, key, ...values) => {
+        const { result, count } = await node.call('server', { kind, key, values })
+        if (kind === slow && count % 2 === 0) await finish()
+        return result
+      }
+    return {
+      server(node) {
+        const [data, counts] = [new Map(), { put: 0, get: 0, cas: 0, delete: 0 }]
+        node.onMessage(({ kind, key, values }) => {
+          const isRefused = kind === 'cas' && data.get(key) !== values[0]
+          if (kind !== 'get' && !isRefused) data.set(key, values.at(-1))
+          const result = kind === 'get' ? (data.get(key) ?? null) : !isRefused
+          return { result, count: ++counts[kind] }
+        })
+      },
+      start: (node) => node,
+      ...Object.fromEntries(['put', 'get', 'cas', 'delete'].map((kind) => [kind, send(kind)])),
+    }
+  }
+  const check = (adapter, options = {}) =>
+    checkConformance('key-value', adapter, { corpus: false, ...selectRun('no-faults'), ...options })
+
+  it.each(['put', 'cas', 'delete'])('a %s that has taken effect must settle', (kind) =>
+    check(createStore(never, kind), { fails: new RegExp(`'requests settle'.* ${kind}\\(`, 's') }),
+  )
+
+  it('a default search has such a run', () =>
+    check(createStore(never), { seed: undefined, tolerates: { duplicates: false }, fails }))
+
+  it('it may take until the deadline', async () => {
+    const slow = createStore(() => sleep(60_000))
+    await check(slow, { deadline: seconds(61) })
+    await check(slow, { fails })
+  })
+
+  it('a follower may ignore it', () => {
+    const { put, ...rest } = createStore(() => {})
+    return check({
+      ...rest,
+      put: (node, ...args) => (node.name === 'n2' ? never() : put(node, ...args)),
+    })
+  })
+
+  it('it is found although some reads hang too', () => {
+    const { get, ...rest } = createStore(never, 'delete')
+    const ignoreFirst = (node, key) => {
+      const count = (node.load(key) ?? 0) + 1
+      node.save(key, count)
+      return count > 3 ? get(node, key) : never()
+    }
+    return check({ ...rest, get: ignoreFirst }, { fails })
+  })
+
+  it.each([
+    ['that is tolerated', { tolerates: { hangingRequests: true } }],
+    ['the run has a fault', selectRun('deposed-leader')],
+    ['the members change', { ...selectRun('replace-all'), tolerates: { delays: false } }],
+  ])('it may hang if %s', (_, options) => {
+    const { addServer, removeServer } = createLoggedStore().adapter
+    return check({ ...createStore(never), addServer, removeServer }, options)
+  })
+})
+
+describe('a read shows the effect of a delete', () => {
+  const at = (invoked, returned?) => ({
+    server: 'n1',
+    invoked: { position: invoked },
+    ...(returned && { returned: { position: returned } }),
+  })
+  const put = { kind: 'put', value: 'v1', result: true, ...at(2, 3) }
+  const deletion = { kind: 'delete', ...at(4) }
+  const read = { kind: 'get', result: null, ...at(6, 7) }
+
+  it.each([
+    ['if the key had a value', [put, read], true],
+    [
+      'even after an earlier delete',
+      [{ kind: 'delete', result: true, ...at(0, 1) }, put, read],
+      true,
+    ],
+    ['but not if the key may never have had a value', [{ ...put, result: undefined }, read], false],
+    ['nor if another delete is open', [{ kind: 'delete', ...at(0) }, put, read], false],
+    ['nor at another server', [put, { ...read, server: 'n2' }], false],
+  ])('%s', (_, others, isShown) => {
+    expect(findEffect(deletion, [deletion, ...others]) !== undefined).toBe(isShown)
+  })
+})
