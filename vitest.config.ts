@@ -101,7 +101,16 @@ const withSources = (mode: string) => ({
     expect: { poll: { timeout: 60_000 } },
     exclude: [
       ...configDefaults.exclude,
-      ...['browser', 'installed', 'exhaustive', 'languages', 'servers', 'services', 'sqlite']
+      ...[
+        'browser',
+        'firefox',
+        'installed',
+        'exhaustive',
+        'languages',
+        'servers',
+        'services',
+        'sqlite',
+      ]
         .filter((own) => own !== mode)
         .map((own) => `test/${own}/**`),
     ],

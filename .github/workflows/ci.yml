@@ -58,7 +58,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [exhaustive 1/4, exhaustive 2/4, exhaustive 3/4, exhaustive 4/4, selfcheck, installed, newest, servers, languages, windows]
+        part: [exhaustive 1/4, exhaustive 2/4, exhaustive 3/4, exhaustive 4/4, selfcheck, installed, newest, servers, languages, firefox, windows]
     steps:
       - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

@@ -45,6 +45,7 @@ const projectTests = [
   'test/sqlite/',
   'test/exhaustive/',
   'test/browser/',
+  'test/firefox/',
   'test/course/',
   'test/docs/',
   'test/simulator/data/modes.test.ts',
