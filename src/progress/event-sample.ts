@@ -5,7 +5,7 @@
 // A sample begins at a real time, and is called from the user's code. So it throws nothing, and its
 // work in one event is limited.
 
-import { getOrCreate, increment } from '../simulator/data/collections.ts'
+import { getOrCreate, increment, sum } from '../simulator/data/collections.ts'
 import type { Micros } from '../simulator/kernel/time.ts'
 import { parseConnection } from '../simulator/node/connection.ts'
 import type { AnyMessage, Connection, NodeId } from '../simulator/node/context.ts'
@@ -17,6 +17,8 @@ import { kindNumbers } from '../simulator/trace/journal.ts'
 import { internalEventName, nameDelivery, nameTimer } from './event-names.ts'
 
 const stacksPerEventMax = 500
+/** Fewer events of one name may each be slow, without any loop. */
+const repeatsMin = 5
 
 /** The events that share a name. */
 export interface EventGroup {
@@ -38,6 +40,8 @@ export class EventSample implements EventSampler {
   readonly groups = new Map<string, EventGroup>()
   readonly startedAt: Micros
   eventCount = 0
+  /** Whether a client, such as the body of an inline test, has received a message. */
+  reachesClient = false
   private readonly simulation: Simulation
   /** By node and connection, the line that first wrote the data which is yet to be sent. */
   private readonly writers = new Map<string, string>()
@@ -50,6 +54,10 @@ export class EventSample implements EventSampler {
   constructor(simulation: Simulation) {
     this.simulation = simulation
     this.startedAt = simulation.now
+  }
+
+  get hasRepeats(): boolean {
+    return [...this.groups.values()].some(({ routes }) => sum([...routes.values()]) >= repeatsMin)
   }
 
   resume(): void {
@@ -70,7 +78,8 @@ export class EventSample implements EventSampler {
   }
 
   onEvent(kind: number, node: number, peer: number, detail: unknown): void {
-    const { nodes } = this.simulation
+    const { nodes, hosts } = this.simulation
+    this.reachesClient ||= kind === kindNumbers.deliver && hosts[node]!.spec.definition.client
     const id = nodes[node] ?? 'the network'
     this.eventCount++
     this.stacksLeft = stacksPerEventMax

@@ -26,8 +26,8 @@ const slowReadMs = 50
 /** A sample takes stack traces, which slow the run, so it ends at the first of these limits. */
 const sampleMax = { events: 5_000, ms: 1_000 }
 
-const livelockAdvice =
-  'If they should have stopped by now, it may be a livelock. The run continues; to stop it, end the process.'
+const livelockAdvice = 'If they should have stopped by now, it may be a livelock. '
+const stopAdvice = 'The run continues; to stop it, end the process.'
 
 /** A job replaces the file descriptor, and the tests both. */
 export const noticeSettings = { descriptor: stderrDescriptor, readClockMs: readRealClockMs }
@@ -54,6 +54,9 @@ class SlowRunNotice implements RunMonitor {
   private elapsedMs = 0
   private sample: EventSample | null = null
   private sampleEndMs = 0
+  private returnCount = 0
+  /** The real time into the run at which an operation has last returned. */
+  private returnedAtMs = 0
 
   constructor(simulation: Simulation) {
     this.simulation = simulation
@@ -65,6 +68,9 @@ class SlowRunNotice implements RunMonitor {
     this.startedAtMs ??= nowMs
     const previousMs = this.elapsedMs
     this.elapsedMs = nowMs - this.startedAtMs
+    const { returnCount } = this.simulation.components.recorder.history
+    if (returnCount > this.returnCount) this.returnedAtMs = this.elapsedMs
+    this.returnCount = returnCount
     if (this.elapsedMs >= firstDelayMs) this.advanceNotice()
     const isSlow = this.sample !== null || this.elapsedMs - previousMs > slowReadMs
     this.eventsPerRead = isSlow ? 1 : Math.min(2 * this.eventsPerRead, eventsPerReadMax)
@@ -86,7 +92,8 @@ class SlowRunNotice implements RunMonitor {
       sample.pause()
       this.sample = null
       const name = formatRunName(simulation.plan.seed)
-      this.print(name, () => [...describeSample(sample, simulation), livelockAdvice])
+      const advice = sample.hasRepeats && !this.hasProgress(sample) ? livelockAdvice : ''
+      this.print(name, () => [...describeSample(sample, simulation), advice + stopAdvice])
     } else if (!this.isDue()) return
     else if (isPreparingReport) this.print('a run that only prepares the report', () => [])
     else {
@@ -94,6 +101,12 @@ class SlowRunNotice implements RunMonitor {
       this.sampleEndMs = elapsedMs + sampleMax.ms
       this.sample.resume()
     }
+  }
+
+  /** Without recorded operations, any message to a client may be a result. */
+  private hasProgress(sample: EventSample): boolean {
+    if (this.simulation.components.recorder.history.length === 0) return sample.reachesClient
+    return this.returnedAtMs > this.elapsedMs / 2
   }
 
   private isDue(): boolean {

@@ -37,6 +37,30 @@ const listSeconds = (notices: string[]) =>
   notices.map((it) => Number(/(\d+) s of real/.exec(it)![1]))
 
 describe('the notice of a slow run', () => {
+  it.each([
+    ['gets replies', false, (_sim, call) => call()],
+    ['completes its operations', false, (sim, call) => sim.record({ f: 'read' }, call)],
+    [
+      'gets replies, but completes no operation',
+      true,
+      (sim, call) =>
+        sim
+          .record({ f: 'read' }, () => call().then(() => Promise.reject(new Error('busy'))))
+          .catch(() => {}),
+    ],
+  ])('if the body %s, suggests a livelock: %s', async (_name, isSuggested, request) => {
+    const options = { title: createTitle(), seed: 1, corpus: false, network, diagnostics: 'off' }
+    const { notices } = await collectNotices(() =>
+      simulated(options, async (sim) => {
+        sim.node('a', (node) => node.onMessage(() => 1))
+        for (let count = 0; count < 250; count++)
+          await request(sim, () => sim.call('a', { type: 'read' }))
+      }),
+    )
+    expect(notices[0]).toContain('The run continues')
+    expect(notices[0]!.includes('livelock')).toBe(isSuggested)
+  })
+
   it('has the run, its times, its exchange and the lines', async () => {
     const { notices } = await collectNotices(() => echo({ type: 'sync' }))
     expect(notices).toHaveLength(1)

@@ -49,6 +49,11 @@ export class HistoryRecorder {
     return this.operations.length
   }
 
+  /** How many operations have returned. */
+  get returnCount(): number {
+    return this.position - this.operations.length
+  }
+
   /** Whether some client's latest operation has not returned. */
   get hasPendingOperation(): boolean {
     for (const { latest } of this.clients.values()) if (latest.returned === null) return true
