@@ -4,12 +4,13 @@
 
 import { getClientName, type History } from '../../simulator/checkers/history.ts'
 import { groupBy } from '../../simulator/data/collections.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
 import type { TraceEvent } from '../../simulator/trace/journal.ts'
 import type { DescribedCall } from './described-calls.ts'
 import type { Findings } from './timeline/anchors.ts'
 import type { Step, StepGraph } from './timeline/steps.ts'
 
-/** What stands for an operation. It has neither a call nor a task if it reached no server. */
+/** What stands for an operation. It has neither a call nor a task if none is known to be its own. */
 export interface Carrier {
   /** Its last request, or else its last attempt to connect. */
   readonly call: DescribedCall | undefined
@@ -38,6 +39,8 @@ export function findCarriers(
     ({ index }) => index,
   )
   const callsByOperation = groupBy(calls, ({ operation }) => operation)
+  const getErrorTime = (index: number) =>
+    notes.get(index)?.find(({ type }) => type === 'error')?.step.event.at
   const byConnection = groupBy(calls, ({ connection }) => connection)
   const carriers = new Map<number, Carrier>()
   // A slice has no rows for operations.
@@ -47,7 +50,10 @@ export function findCarriers(
     if (!notes.has(index) && !(requests.length === 1 && overlapsAnother(history, index))) continue
     const findNote = (type: string) => notes.get(index)?.find((note) => note.type === type)
     const [task, error] = [findNote('task')?.step, findNote('error')]
-    const call = task ? undefined : (requests.at(-1) ?? own.at(-1))
+    const last = task ? undefined : (requests.at(-1) ?? own.at(-1))
+    const isOwn = last && !mayBeForAnother(last, history, callsByOperation, getErrorTime)
+    if (!isOwn && !notes.has(index)) continue
+    const call = isOwn ? last : undefined
     carriers.set(index, {
       call,
       replies: call ? listPlainReplies(call, byConnection.get(call.connection)!) : [],
@@ -62,6 +68,30 @@ export function findCarriers(
     ...[...carriers.keys()].flatMap((index) => operations.get(index)!.map(({ event }) => event)),
   ])
   return { carriers, impliedEvents }
+}
+
+/**
+ * A client that multiplexes or batches its requests sends those of all operations from the code of
+ * one: the first of a batch, or the one that opened the connection. So its request is in doubt if
+ * another open operation has yet to make one, or if it went out together with another.
+ */
+function mayBeForAnother(
+  call: DescribedCall,
+  history: History,
+  callsByOperation: ReadonlyMap<number | undefined, readonly DescribedCall[]>,
+  getErrorTime: (index: number) => Micros | undefined,
+): boolean {
+  const { at } = call.request
+  const siblings = callsByOperation
+    .get(call.operation)!
+    .filter((it) => it !== call && !it.isHandshake && it.connection === call.connection)
+  if (call.isHandshake || (call.protocol !== 'http2' && siblings.length === 0)) return false
+  const isBatched = siblings.some(({ request }) => request.at === at)
+  return history.some(({ process, invokedAt, returnedAt }, index) => {
+    const isOpen = invokedAt! <= at && at < (returnedAt ?? getErrorTime(index) ?? Infinity)
+    if (index === call.operation || !isOpen || getClientName(process) !== call.from) return false
+    return isBatched || !callsByOperation.get(index)?.some(({ request }) => request.at <= at)
+  })
 }
 
 /** Only a connection with a single request leaves no doubt about what its other messages answer. */

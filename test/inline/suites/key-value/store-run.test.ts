@@ -1,7 +1,10 @@
 import { readdirSync, renameSync } from 'node:fs'
+import http2 from 'node:http2'
 import { connect } from 'node:net'
 import { basename, dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { findCurrentNode } from '../../../../src/inline/run/incarnation.ts'
+import { getOrCreate } from '../../../../src/simulator/data/collections.ts'
 import { unwrap } from '../../../explore/explain/unwrap.ts'
 import { emptyFolder, inlineProgram } from '../../../programs/inline-programs.ts'
 import { catchFailure } from '../../run-once.ts'
@@ -54,6 +57,42 @@ describe('the rows of a store', { tags: 'slow' }, () => {
       const values = rows.flatMap((row) => /^test: put .*? = "(\w+)"(.*)/.exec(row)?.[0] ?? [])
       expect(values.length).toBeGreaterThanOrEqual(3)
       for (const row of values) expect(new Set(row.match(/\bv\d+/g)).size).toBe(1)
+    },
+  )
+
+  it.each([false, true])(
+    'on one connection of HTTP/2, an operation has its own call or none (queued: %s)',
+    async (isQueued) => {
+      const server = inlineProgram(`${serveCopy}
+        require('http2').createServer(({ url }, response) => response.end(serve(url))).listen(82)`)
+      const sessions = new WeakMap()
+      const send = (host, ...path) =>
+        new Promise((resolve, reject) => {
+          const open = getOrCreate(sessions, findCurrentNode()!, () => new Map())
+          const session = getOrCreate(open, host, () =>
+            http2.connect(`http://${host}:82`).on('error', reject),
+          )
+          const request = async () => {
+            const stream = session.request({ ':path': `/${path.join('/')}` })
+            resolve(JSON.parse((await stream.toArray()).join('')))
+          }
+          // A client of gRPC makes all waiting requests from the event that ends its handshake.
+          if (isQueued && session.connecting) session.once('connect', request)
+          else request()
+        })
+      const adapter = {
+        program: () => server,
+        put: send,
+        get: send,
+        addServer() {},
+        removeServer() {},
+      }
+      const seed = 'rough run 1 of replace-all'
+      const error = await fail(adapter, { seeds: undefined, servers: [1], seed })
+      const rows = listRows(error)
+      const operations = rows.flatMap((row) => /^test: (?:put|get) (\w+) .*/.exec(row)?.[0] ?? [])
+      expect(operations.length, error.message).toBeGreaterThan(3)
+      for (const row of operations) expect(new Set(row.match(/\bk\d+/g)).size).toBe(1)
     },
   )
 
