@@ -76,7 +76,10 @@ export type InlineParts = Omit<ScenarioParts<Nodes>, 'nodes'>
 
 /** How a conformance suite orders its variants, prints its operations, and adds rough runs. */
 export interface SuiteHooks
-  extends Pick<Scenario, 'fixParameters' | 'describeOperation' | 'withShortDeadline'> {
+  extends Pick<
+    Scenario,
+    'fixParameters' | 'describeOperation' | 'listShortcuts' | 'withShortDeadline'
+  > {
   readonly rough?: RoughSettings
   /** The seed of a run before all others, so that its usage errors do not depend on their order. */
   readonly preflightSeed?: string

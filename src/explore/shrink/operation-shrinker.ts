@@ -1,4 +1,5 @@
 import { equal } from '../../simulator/data/equal.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { BestPlan, ShrinkContext } from './best-plan.ts'
 import { FaultAligner } from './fault-alignment.ts'
 import {
@@ -66,6 +67,32 @@ export class OperationShrinker {
       if (timed !== null)
         minimize(timed, accept, () => rejections > 2 * fewEntriesMax || best.stop())
       busyCounts.set(client, best.plan.operations[client]!.length)
+    }
+  }
+
+  /**
+   * Fewer operations can make a longer run, as when a suite's closing check has to make the read
+   * that fails. So this comes last, and goes by the events of the run.
+   */
+  takeShortcuts(): void {
+    const { best } = this
+    const { scenario, trials, trialLog } = this.context
+    const { listShortcuts } = scenario
+    if (listShortcuts === undefined) return
+    const countEvents = (plan: Plan) =>
+      best.stop() ? null : trialLog.replayOrCompute(() => trials.findViolation(plan)?.event ?? null)
+    const acceptFirst = (client: string, candidates: readonly Operations[], savingMin: number) => {
+      const eventsMax = (countEvents(best.plan) ?? 0) - savingMin
+      return candidates.some((operations) => {
+        const plan = { ...best.plan, operations: { ...best.plan.operations, [client]: operations } }
+        return (countEvents(plan) ?? Infinity) <= eventsMax && best.accept(plan)
+      })
+    }
+    for (const client of Object.keys(best.plan.operations)) {
+      const getOperations = () => best.plan.operations[client]!
+      const listRemovals = () => getOperations().map((_, index, all) => all.toSpliced(index, 1))
+      while (getOperations().length > 0 && acceptFirst(client, listShortcuts(getOperations()), 1))
+        while (acceptFirst(client, listRemovals(), 0));
     }
   }
 

@@ -30,6 +30,7 @@ import { describePass, listPassWarnings } from './pass-report.ts'
 import { planRoughRuns } from './rough-turns.ts'
 import { adapterCheck, drawSteps, selectSettings } from './run-variants.ts'
 import type { RunSettings } from './settings.ts'
+import { listShortcuts } from './shortcuts.ts'
 import { connectionTimeouts } from './step-builders.ts'
 import { describeStep, type Step } from './steps.ts'
 import { StoreRun } from './store-run.ts'
@@ -116,6 +117,7 @@ export function checkKeyValue(
         if (seed === adapterCheck) return { faults: adapterCheck, servers: servers[0]!, delay: 0 }
         return /^[1-9]\d*$/.test(seed) ? selectTurn(faults, Number(seed)) : {}
       },
+      listShortcuts: (steps) => listShortcuts(steps as Step[]),
       describeOperation: (step) => describeStep(step as Step, timeout),
     },
   ).then(reportPass)

@@ -188,6 +188,8 @@ export interface Scenario {
   readonly fixParameters?: (seed: string, saved?: Parameters) => Parameters
   /** @internal Formats an operation of a plan for reports. */
   readonly describeOperation?: (operation: unknown) => string
+  /** @internal Other operations that may show the same failure in a shorter run. */
+  readonly listShortcuts?: (operations: readonly unknown[]) => (readonly unknown[])[]
   /** @internal Within `body`, runs wait less long for progress before they fail. */
   readonly withShortDeadline?: <Result>(body: () => Result) => Result
   /** @internal Replaces a client's own generator of operations, unless it returns `undefined`. */
