@@ -118,6 +118,21 @@ export function listLaterWrites(sites: ReadonlyMap<string, readonly Call[]>): Ca
   return sortBy(entries, ([turn]) => turn).map(([, call]) => call)
 }
 
+/**
+ * Lists each of these calls that writes, after the call that its caller finished last before it. A
+ * request leaves before a pause at it begins, so only a pause at that earlier call makes it stale.
+ */
+export function listCallsAroundWrites(firstCalls: readonly Call[], calls: readonly Call[]): Call[] {
+  const getEnd = ({ request, reply }: Call) => (reply ?? request).at
+  const ownCalls = sortBy(calls, getEnd).filter((call) => getLayer(call) === 0 && !isLocal(call))
+  const byCaller = groupBy(ownCalls, ({ from }) => from)
+  const writes = firstCalls.filter((call) => !isLocal(call) && !isRead(call))
+  return writes.flatMap((write) => {
+    const earlier = byCaller.get(write.from)!.findLast((call) => getEnd(call) < write.request.at)
+    return earlier ? [earlier, write] : [write]
+  })
+}
+
 /** Orders many calls so that every prefix covers the whole run, and differently for each `offset`. */
 export function spreadOverRun(calls: readonly Call[], offset: number): readonly Call[] {
   if (calls.filter((call) => getLayer(call) === 0).length <= orderedSitesMax) return calls

@@ -45,7 +45,7 @@ export class ChaosModel implements CallFaultModel {
   createAction(call: Call, mode: FailureMode): CallAction | null {
     const { kind, phase, target, duration, losesUnsynced, tears } = mode
     const timeLeft = this.end - call[phase]!.at - 1
-    if (timeLeft <= 0 || mode.before) return null
+    if (timeLeft <= 0 || mode.before || mode.timersFirst) return null
     if (isLocal(call) && !(call.protocol === 'disk' && stopsCaller(mode))) return null
     if (call.protocol === 'file' && !serviceKinds[kind].hitsFiles) return null
     // The modes of `kill` already give a crash with a random outcome, but tear less than one.

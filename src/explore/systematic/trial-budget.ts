@@ -14,7 +14,7 @@ export class TrialBudget {
   private readonly limit: number
   private readonly baselineCost: number
   private readonly seedCount: number
-  private costs: Readonly<Record<Tier, number>> = { main: 0, stalls: 0, supplements: 0, tears: 0 }
+  private costs: Readonly<Record<Tier, number>> = { main: 0, perSite: 0, supplements: 0, tears: 0 }
   private trialCount = 0
 
   /** @param limit Only the trials of the tier `main` count towards it. */
@@ -42,8 +42,8 @@ export class TrialBudget {
   allowsTrial(tier: Tier): boolean {
     const { limit, baselineCost, seedCount, costs } = this
     if (tier === 'main') return costs.main < limit
-    // There is only one for each distinct request with a body.
-    if (tier === 'stalls') return true
+    // A distinct call has at most five of them.
+    if (tier === 'perSite') return true
     const passCost = costs.main + seedCount * baselineCost
     return costs[tier] < Math.max(supplementRatio * passCost, supplementRunsMin * baselineCost)
   }

@@ -4,6 +4,7 @@
 import { increment, sortBy } from '../../simulator/data/collections.ts'
 import { getActionSpan, isNodeAction } from '../../simulator/faults/call-fault.ts'
 import type { CallFault } from '../../simulator/faults/fault.ts'
+import { isServiceFaults } from '../../simulator/faults/service-faults.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import {
   canTear,
@@ -27,6 +28,7 @@ import {
   isDatabaseCall,
   isFromClient,
   isRead,
+  listCallsAroundWrites,
   listLaterWrites,
   listWorkload,
   spreadOverRun,
@@ -37,6 +39,7 @@ import {
   diskModes,
   failureModes,
   firstModes,
+  frozenCallerModes,
   getLaterWriteRank,
   lossModes,
   outageModes,
@@ -69,6 +72,8 @@ const stages = {
   tear: { pool: 'tears', rank: 1 },
   /** The first request of a site that has a body, which arrives long after its headers. */
   stall: { pool: 'stalls', rank: 1 },
+  /** A pause of the caller at a site's first write, or at the call before it. */
+  pause: { pool: 'pauses', rank: 1 },
   /** A wake-up for a timer. */
   wakeUp: { pool: 'overlaps', rank: 1 },
   /** A site that only a fault reveals. */
@@ -176,7 +181,12 @@ export class TrialPlanner {
     const workload = new Set(listWorkload(calls, this.scenario))
     const others = calls.filter((call) => !workload.has(call))
     const [workloadSites, otherSites] = [groupBySite([...workload]), groupBySite(others)]
-    this.addWorkload(listFirstCalls(workloadSites))
+    const firstCalls = listFirstCalls(workloadSites)
+    // Under `chaos()`, a pause is too short to outlast a lease.
+    const hasLongPauses = this.scenario.faults.some(isServiceFaults)
+    const pausedCalls = new Set(hasLongPauses ? listCallsAroundWrites(firstCalls, calls) : [])
+    this.addWorkload(firstCalls, pausedCalls)
+    for (const call of pausedCalls) this.addTrials('pause', call, frozenCallerModes)
     for (const [index, mode] of failureModes.entries())
       for (const call of spreadOverRun(listFirstCalls(otherSites), index))
         this.addTrials('startUp', call, [mode])
@@ -209,7 +219,7 @@ export class TrialPlanner {
    */
   addPairs(parent: Trial, calls: readonly Call[], isThorough = true): void {
     const { stage, mode } = parent
-    const isFirstOfSite = stage === 'workload' || stage === 'startUp'
+    const isFirstOfSite = stage === 'workload' || stage === 'startUp' || stage === 'pause'
     const later = calls.filter((call) => call.protocol !== 'timer' && isAfterFault(call, parent.at))
     if (isFirstOfSite) this.addPairsBySite(parent, later, isThorough)
     else if (stage === 'tear') this.addRepairs(parent, later)
@@ -276,7 +286,7 @@ export class TrialPlanner {
       if (this.addTrials('afterRecovery', call, [parent.mode], parent)) return
   }
 
-  private addWorkload(calls: readonly Call[]): void {
+  private addWorkload(calls: readonly Call[], pausedCalls: ReadonlySet<Call>): void {
     const { queue, workloadSites } = this
     const counts = new Map<string, number>()
     for (const [index, mode] of failureModes.entries())
@@ -294,6 +304,8 @@ export class TrialPlanner {
             queue.add('calls', isOfClient ? nthOfMode / 2 : nthOfMode, trial)
           } else if (nthOfKind <= earlyMax)
             queue.add('links', rank + (nthOfKind - 1) * furtherOutageCost, trial)
+          else if (frozenCallerModes.includes(mode) && pausedCalls.has(call))
+            queue.add('pauses', 0, { ...trial, stage: 'pause' })
           else {
             const cost = rank * rank * (nthOfMode + 1) * (isRead(call) ? 2 : 1)
             queue.add(rank >= rareRank ? 'rare' : 'links', repeatedKindCost + cost, trial)

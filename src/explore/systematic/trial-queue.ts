@@ -26,6 +26,8 @@ const shares = {
   repairs: 2,
   /** Requests that stall after their headers. They begin late, and must then catch up. */
   stalls: 24,
+  /** Pauses of a caller at each distinct write. They need no share, since they come all at once. */
+  pauses: 0,
 } as const
 
 export type Pool = keyof typeof shares
@@ -36,12 +38,12 @@ const pairPools: readonly Pool[] = ['pairs', 'outages', 'repairs']
  * Each tier has a budget of its own, so that its trials displace none of an earlier tier. Those after
  * the first grow with the length of a workload, and inherit no share until the first is empty.
  */
-export const tiers = ['main', 'stalls', 'supplements', 'tears'] as const
+export const tiers = ['main', 'perSite', 'supplements', 'tears'] as const
 
 export type Tier = (typeof tiers)[number]
 
 export function getTier(pool: Pool): Tier {
-  if (pool === 'stalls') return 'stalls'
+  if (pool === 'stalls' || pool === 'pauses') return 'perSite'
   if (pool === 'tears' || pool === 'repairs') return 'tears'
   return pool === 'writes' || pool === 'outages' ? 'supplements' : 'main'
 }
@@ -155,6 +157,8 @@ export class TrialQueue<Trial> {
   /** The first tier that has trials left. Postponed trials count as `main`, once they are due. */
   get firstTier(): Tier {
     const pools = this.pools.filter(hasTrials)
+    // However small the budget is, the search goes on until the pauses have had their turn.
+    if (pools.some(({ name }) => name === 'pauses')) return 'perSite'
     return tiers.find((tier) => pools.some(({ name }) => getTier(name) === tier)) ?? 'main'
   }
 
@@ -198,10 +202,11 @@ function hasTrials({ entries }: PoolState<unknown>): boolean {
 
 /**
  * A lost reply gives the simplest report, so the pool `calls` begins. A late request gives a simpler
- * one than a stalled request, so `stalls` waits for one round of the others.
+ * one than a stalled request, or a pause, so those pools wait for one round of the others.
  */
 function getTurn({ name, share, takenCount }: PoolState<unknown>): number {
   if (name === 'stalls') return 1 + takenCount / share
+  if (name === 'pauses') return 1
   return (takenCount + (name === 'calls' ? 0 : 1)) / share
 }
 

@@ -28,8 +28,11 @@ export function describeFault(fault: Fault): string {
       const loss = fault.losesUnsynced ? ' and lose all unsynced writes' : ''
       return `crash ${fault.node}${formatDuration(fault.lasts)}${loss}`
     }
+    case 'pause': {
+      const order = fault.timersFirst ? ' and then run its timers first' : ''
+      return `pause ${fault.node}${formatDuration(fault.lasts)}${order}`
+    }
     case 'kill':
-    case 'pause':
     case 'wipe':
       return `${fault.type} ${fault.node}${formatDuration(fault.lasts)}`
     case 'restart':

@@ -31,7 +31,16 @@ export type Fault<Id extends string = string> =
   | { readonly type: 'restart'; readonly node: Id }
   | { readonly type: 'add'; readonly node: Id }
   | { readonly type: 'remove'; readonly node: Id; readonly keepsDisk?: boolean }
-  | { readonly type: 'pause'; readonly node: Id; readonly lasts?: Micros }
+  | {
+      readonly type: 'pause'
+      readonly node: Id
+      readonly lasts?: Micros
+      /**
+       * The node then runs its overdue timers before the messages that have waited, as Node.js does
+       * if it was idle when it stopped. By default it handles both in the order of their times.
+       */
+      readonly timersFirst?: boolean
+    }
   | { readonly type: 'resume'; readonly node: Id }
   | { readonly type: 'slow'; readonly node: Id; readonly factor: number; readonly lasts?: Micros }
   | { readonly type: 'wipe'; readonly node: Id; readonly lasts?: Micros }

@@ -104,7 +104,15 @@ const rulesByType: Readonly<Record<Exclude<FaultType, 'call'>, GrammarRule | Gra
       ...(losesUnsynced !== undefined && { losesUnsynced: true }),
     }),
   ),
-  pause: defineStopRule('pause'),
+  pause: defineRule(
+    'pause n1 for 300 ms',
+    `pause (?<node>\\S+)${optionalDuration}(?<timersFirst> and then run its timers first)?`,
+    ({ node, timersFirst }) => ({
+      type: 'pause',
+      node: node!,
+      ...(timersFirst !== undefined && { timersFirst: true }),
+    }),
+  ),
   wipe: defineStopRule('wipe'),
   kill: defineStopRule('kill'),
   deploy: defineRule(
@@ -308,7 +316,7 @@ function defineRule(example: string, pattern: string, fault: GrammarRule['fault'
   return { example, fault, pattern: new RegExp(`^${pattern}$`) }
 }
 
-function defineStopRule(type: 'kill' | 'pause' | 'wipe'): GrammarRule {
+function defineStopRule(type: 'kill' | 'wipe'): GrammarRule {
   const pattern = `${type} (?<node>\\S+)${optionalDuration}`
   return defineRule(`${type} n1 for 300 ms`, pattern, ({ node }) => ({ type, node: node! }))
 }

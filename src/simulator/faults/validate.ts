@@ -77,7 +77,7 @@ const faultChecks: Readonly<Record<Fault['type'], is.Check<unknown>>> = {
   restart: is.options({ type, node }, ['node']),
   add: is.options({ type, node }, ['node']),
   remove: is.options({ type, node, keepsDisk: is.boolean() }, ['node']),
-  pause: is.options({ type, node, lasts }, ['node']),
+  pause: is.options({ type, node, lasts, timersFirst: is.boolean() }, ['node']),
   resume: is.options({ type, node }, ['node']),
   slow: is.options({ type, node, factor: is.number(), lasts }, ['node', 'factor']),
   wipe: is.options({ type, node, lasts }, ['node']),

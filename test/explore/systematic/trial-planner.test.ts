@@ -162,3 +162,16 @@ test('a run without faults is reported if no request of a client succeeds', () =
   expect(describeFailedBaseline([...others, ...failed], shop)).toHaveLength(1)
   expect(describeFailedBaseline([...failed, ...createCalls(['user api order'])], shop)).toEqual([])
 })
+
+test('a caller is soon paused at each distinct write, and at the call before it', () => {
+  const lines = repeat(20, 'api db step').flatMap((write) => ['api db GET', write])
+  const calls = createCalls([...lines, 'api pay GET'])
+  const paused = plan([], 130, calls).trials.filter(
+    ({ mode }) => mode.kind === 'pause' && mode.target === 'from' && mode.phase === 'request',
+  )
+  expect(paused.map(({ fault }) => fault.nth)).toEqual(
+    expect.arrayContaining(lines.map((_, index) => index + 1)),
+  )
+  // Beyond the first of each link, they take nothing from the budget of the other faults.
+  expect(paused.filter((trial) => getTrialTier(trial) === 'main').length).toBeLessThan(5)
+})

@@ -42,6 +42,7 @@ export function describeVariant(mode: FailureMode): string {
     before && '(before it)',
     truncates && 'after a part',
     losesUnsynced && 'losing all',
+    mode.timersFirst && 'with timers first',
   ]
   return words.filter(Boolean).join(' ') || 'at once'
 }
@@ -56,13 +57,14 @@ export function needsDatabase({ kind }: FailureMode): boolean {
 
 /** What a kind of node lacks, so that the fault cannot happen to it. */
 const isImpossible: Record<NodeKind, (mode: FailureMode) => boolean | undefined> = {
-  // They have no bytes, HTTP, signals or drivers, and every crash loses their unsynced writes.
+  // They have no bytes, HTTP, signals, drivers or event loop, and every crash loses their unsynced writes.
   handlers: (mode) =>
     mode.truncates ||
     mode.kind === 'error-reply' ||
     mode.kind === 'deploy' ||
     needsDatabase(mode) ||
-    mode.losesUnsynced,
+    mode.losesUnsynced ||
+    mode.timersFirst,
   // They have no files.
   'inline nodes': ({ kind }) => kind === 'crash',
   programs: () => false,

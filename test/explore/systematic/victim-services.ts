@@ -88,6 +88,7 @@ export function startHttpNode(side: Side, { http, fs, ownProcess }: Modules): Ob
   }
 
   async function order() {
+    const patience = setTimeout(() => facts.push('loses patience'), 3_000)
     try {
       const response = await new Promise<Http.IncomingMessage>((resolve, reject) => {
         const options = { method: 'PUT', agent: false, timeout: 150_000 }
@@ -96,6 +97,7 @@ export function startHttpNode(side: Side, { http, fs, ownProcess }: Modules): Ob
         request.end(body)
         facts.push('sends')
       })
+      clearTimeout(patience)
       facts.push('gets a head', `gets ${response.statusCode}`)
       if ((await response.toArray()).join('') !== body) throw new Error('not confirmed')
       facts.push('is done')

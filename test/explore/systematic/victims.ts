@@ -87,7 +87,11 @@ export const victims: Readonly<Record<string, Situation>> = {
 
   'pause at the request: caller for 70 s': both(timelyRequest, occurs('caller is done', 70, 71)),
   'pause at the request: callee for 70 s': lateRequest,
-  'pause at the reply: caller for 70 s': both(timelyRequest, occurs('caller is done', 71)),
+  'pause at the reply: caller for 70 s': both(
+    both(timelyRequest, occurs('caller is done', 71)),
+    (at) => at('caller loses patience') === Infinity,
+  ),
+  'pause at the reply: caller for 70 s with timers first': occurs('caller loses patience', 71),
   'pause at the reply: callee for 70 s': both(timelyRequest, occurs('callee tidies up', 60)),
 
   'kill at the request: caller for 100 ms': atRequest('caller restarts'),

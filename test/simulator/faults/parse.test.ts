@@ -97,6 +97,7 @@ const some = <Parts extends object>(parts: { [Name in keyof Parts]: fc.Arbitrary
 
 const fault = fc.oneof(
   some({ type: fc.constantFrom('crash', 'pause', 'wipe'), node }),
+  some({ type: of('pause'), node }).map((pause) => ({ ...pause, timersFirst: true })),
   fc.record({ type: fc.constantFrom('restart', 'resume', 'add'), node }),
   fc.record(
     { type: of('remove'), node, keepsDisk: fc.constant(true) },

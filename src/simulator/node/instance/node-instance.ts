@@ -286,6 +286,11 @@ export class NodeInstance implements RunningNode {
     this.setStatus(statusBits.backlogged, true)
   }
 
+  /** Moves the matching entries to the front of the backlog. They keep their order. */
+  moveUpInBacklog(isUrgent: (entry: number) => boolean): void {
+    this.backlog?.sort((a, b) => Number(isUrgent(b)) - Number(isUrgent(a)))
+  }
+
   /** Removes and returns the oldest backlog entry; −1 if there is none. */
   shiftBacklog(): number {
     const entry = this.backlog?.shift() ?? -1

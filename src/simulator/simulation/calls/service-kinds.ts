@@ -35,6 +35,8 @@ export interface FailureMode {
   readonly stallsRequest?: true
   /** For `kill` and `crash`: whether the callee dies before its reply has left. */
   readonly before?: boolean
+  /** For `pause`: whether overdue timers run before the data that has waited. */
+  readonly timersFirst?: true
   /** For `crash`: whether nothing unsynced survives, in place of a random part. */
   readonly losesUnsynced?: boolean
   /** For `kill` and `crash` at a disk write: the point up to which the write is stored. */
@@ -241,12 +243,18 @@ export const serviceKinds: Readonly<Record<CallFaultKind, ServiceKind>> = {
   },
   pause: {
     scope: 'node',
-    createAction: ({ node, lasts }) => ({ type: 'pause', node, lasts }),
+    createAction({ node, lasts, mode: { timersFirst }, definition }) {
+      if (!timersFirst) return { type: 'pause', node, lasts }
+      return definition.isReal ? { type: 'pause', node, lasts, timersFirst } : null
+    },
     modes: [
       { rank: 4, phase: 'request', target: 'from', duration: veryLong },
       { rank: 5, phase: 'request', duration: veryLong },
       { rank: 6, phase: 'reply', target: 'from', duration: veryLong },
       { rank: 6, phase: 'reply', duration: veryLong },
+      // Either order can hide a stale write. If the reply comes first, the write may go to a pooled
+      // connection that the server has closed. If the timers do, the call may time out.
+      { rank: 7, phase: 'reply', target: 'from', duration: veryLong, timersFirst: true },
     ],
   },
   partition: {

@@ -43,7 +43,7 @@ export interface FaultTarget {
   add(instance: NodeInstance): boolean
   /** Removes a node from the cluster. Returns false if it is not a member. */
   remove(instance: NodeInstance, keepsDisk: boolean): boolean
-  resume(instance: NodeInstance): void
+  resume(instance: NodeInstance, timersFirst: boolean): void
   /** Reschedules a node's work after a change of its slowdown or paused status. */
   updateSpeed(instance: NodeInstance): void
   /** Requeues a node's timers after a change of its clock. */

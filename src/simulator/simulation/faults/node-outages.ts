@@ -126,9 +126,10 @@ export class NodeOutages {
 
   /** Resumes a node, and returns whether it was paused. */
   resume(instance: NodeInstance): boolean {
+    const pause = getCurrentOutage(this.pauses, instance)
     this.pauses.delete(instance)
     if (!instance.paused) return false
-    this.target.resume(instance)
+    this.target.resume(instance, pause?.fault.timersFirst === true)
     return true
   }
 

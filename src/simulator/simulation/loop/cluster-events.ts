@@ -263,8 +263,10 @@ export class ClusterEvents implements FaultTarget {
     return true
   }
 
-  resume(instance: NodeInstance): void {
+  resume(instance: NodeInstance, timersFirst: boolean): void {
     instance.paused = false
+    if (timersFirst)
+      instance.moveUpInBacklog((it) => this.eventList.getKind(it) === entryKinds.timer)
     this.workScheduler.updateSpeed(instance)
     this.nodeEvents.drainBacklog(instance)
   }
