@@ -3,6 +3,7 @@
 import { className } from '../simulator/data/kind.ts'
 import { serialize } from '../simulator/data/serialize.ts'
 import { emitFailureHint } from '../simulator/kernel/diagnostics.ts'
+import { type Service, serviceWatcher } from '../simulator/node/service.ts'
 import * as is from '../simulator/options/checks.ts'
 import type { StateMachine } from './state-machine.ts'
 
@@ -90,15 +91,46 @@ export function applyOnce(
     return { type: 'registered', session }
   }
   if (entry.session === '')
-    return { type: 'result', output: machine.apply(replica.machine, entry.command) }
+    return { type: 'result', output: applyCommand(replica, machine, index, entry) }
   const session = sessions[entry.session]
   if (!session) return { type: 'sessionExpired' }
   session.usedAt = index
   if (entry.sequence > session.sequence) {
     session.sequence = entry.sequence
-    session.output = machine.apply(replica.machine, entry.command)
+    session.output = applyCommand(replica, machine, index, entry)
   }
   return { type: 'result', output: session.output }
+}
+
+function applyCommand(
+  { machine: state }: Replica,
+  machine: StateMachine,
+  index: number,
+  entry: Extract<LoggedCommand, { type: 'command' }>,
+): unknown {
+  if (serviceWatcher === null) return machine.apply(state, entry.command)
+  const { type, session, sequence, command } = entry
+  const request = { type, session, sequence, command }
+  const call = { index, request, state, input: command }
+  return serviceWatcher.callMachine(call, () => machine.apply(state, command))
+}
+
+/** Returns the output of a read-only command. */
+export function evaluateQuery(
+  { machine: state }: Replica,
+  machine: StateMachine,
+  command: unknown,
+): unknown {
+  if (serviceWatcher === null) return machine.read(state, command)
+  const request = { type: 'query', command }
+  const call = { index: null, request, state, input: command }
+  return serviceWatcher.callMachine(call, () => machine.read(state, command))
+}
+
+/** What the services have in common that keep a `Replica` in their field `replica`. */
+export const logService: Pick<Service, 'requests' | 'machine'> = {
+  requests: ['register', 'command', 'query'],
+  machine: ['replica', 'machine'],
 }
 
 function evictOldestSession(sessions: Record<string, Session>, sessionsMax: number): void {

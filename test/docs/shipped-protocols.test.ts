@@ -27,7 +27,7 @@ test("explain reports the bank's bug as shown", { tags: 'slow' }, async () => {
 test('the same bug is reported on Multi-Paxos', { tags: 'slow' }, async () => {
   const args = ['explain', 'on-both.ts', '--param', 'log=paxos', '--seed', '1']
   const { out } = await createProject(bank).run(args)
-  expect(out).toContain('gets accepted')
+  expect(out).toContain('the internal steps of Multi-Paxos')
   expect(out).toMatch(applyLocation)
 })
 

@@ -64,6 +64,8 @@ export interface FinalNode {
   readonly state: object
   /** The time that each pending timer has left, in µs. */
   readonly timers: ReadonlyMap<string, number>
+  /** Set if `timers` lacks those of a shipped protocol. */
+  readonly hasHiddenTimers?: true
   /** What its monotonic clock (`ctx.steadyNow`) read at the start of the run, in µs. */
   readonly clockOrigin: number
   /** The call without a timeout that a generator waits in. */

@@ -68,7 +68,8 @@ function formatFinalState(
     .sort(([, a], [, b]) => a - b)
     .map(([label, left]) => `${label} in ${formatRoundedTime(Math.max(0, left))}`)
   // `pending` is what a Node.js program waits for, and `null` for other nodes.
-  const isIdle = pending === null && timers.size === 0 && status === 'up'
+  const isIdle =
+    pending === null && timers.size === 0 && !finalNode.hasHiddenTimers && status === 'up'
   return [
     status === 'up' ? '' : status,
     fields.length === 0 || (pending !== null && !propertyReads.last.has(id)) ? '' : stateText,

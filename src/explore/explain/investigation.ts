@@ -17,7 +17,7 @@ import type { RunCache } from '../shrink/run-cache.ts'
 import type { Shrunk } from '../shrink/shrink-session.ts'
 import { computeEventLimit, restrictToProperty, TrialRunner } from '../shrink/trial-runner.ts'
 import { classifyEntries } from '../steps/steering.ts'
-import { type Analysis, analyze, type Baseline } from './analysis.ts'
+import { type Analysis, analyze, type Baseline, hasRealCode } from './analysis.ts'
 import { annotateRun } from './annotator.ts'
 import { computeCausalSlice, type SliceObstacle } from './causal-slice.ts'
 import type { AnnotatedRun } from './causal-trace.ts'
@@ -25,13 +25,16 @@ import { findHandlerReads, findPropertyReads } from './field-reads.ts'
 import { findHistoryEvidence } from './history-evidence.ts'
 import { describeNeededFaults, describeUnusualTimers } from './needed-faults.ts'
 import { listEnclosingPaths } from './read-tracker.ts'
+import { findGroups } from './services/groups.ts'
+import { recordReplicas } from './services/replica-recorder.ts'
+import { createUserView } from './services/user-view.ts'
 import { chooseSnapshots } from './snapshot-window.ts'
 import type { SourceLocator } from './step-sources.ts'
 import { describeFailure } from './summary/headline.ts'
 import type { FailureFacts } from './summary/summary.ts'
 import type { Findings } from './timeline/anchors.ts'
 import { findNamedValues } from './timeline/named-values.ts'
-import { buildSteps } from './timeline/steps.ts'
+import { buildSteps, type StepGraph } from './timeline/steps.ts'
 import { findSubject } from './timeline/subject.ts'
 
 export interface InvestigationOptions {
@@ -119,40 +122,54 @@ export function investigate(
     described.message,
     annotated.thrown,
   )
-  const graph = buildSteps(annotated.events, handlerReads, plan.network?.latency)
+  const buildGraph = (isWhole: boolean) =>
+    buildSteps(annotated.events, handlerReads, plan.network?.latency, isWhole)
   // A linearizability message consists of operations, which the timeline shows anyway.
   const message = historyEvidence.sentence === null ? described.message : ''
   const offendingOperations = [...historyEvidence.operations.keys()]
   const offending = offendingOperations.map((index) => run.history[index]!)
-  const subject = findSubject(graph.steps, message, offending)
-  const findings: Findings = {
-    values: findNamedValues(
-      graph.steps,
-      message || formatWrittenValue(offending),
-      annotated.thrown ?? options.thrown,
+  const findFacts = ({ steps }: StepGraph): Findings => {
+    const subject = findSubject(steps, message, offending)
+    return {
+      values: findNamedValues(
+        steps,
+        message || formatWrittenValue(offending),
+        annotated.thrown ?? options.thrown,
+        subject,
+      ),
       subject,
-    ),
-    subject,
-    isLiveness: checked?.type === 'eventually',
-    thrownBy: violation.thrownBy,
-    history: run.history,
-    offendingOperations,
-    citedOperations: historyEvidence.cited,
-    necessary: necessity.necessary,
-    harmless: necessity.harmless,
-    slice,
-    propertyReads,
+      isLiveness: checked?.type === 'eventually',
+      thrownBy: violation.thrownBy,
+      history: run.history,
+      offendingOperations,
+      citedOperations: historyEvidence.cited,
+      necessary: necessity.necessary,
+      harmless: necessity.harmless,
+      slice,
+      propertyReads,
+    }
   }
   const hasBaseline = annotated.calls.length > 0 && !stop()
   const baseline = hasBaseline ? runWithoutFaults(createTrials(), run) : noBaseline
-  const analysis = analyze(graph, findings, annotated, baseline)
+  const graph = buildGraph(false)
+  const whole = analyze(graph, findFacts(graph), annotated, baseline)
+  const replicas = hasRealCode(whole) ? new Map() : recordReplicas(restricted, annotated, options)
+  const groups = findGroups(annotated, replicas, checked, propertyReads)
+  const derivations = { buildWholeGraph: () => buildGraph(true), findFacts }
+  const userView = groups.length > 0 && createUserView(whole, groups, annotated, derivations)
+  const analysis = userView ? { ...whole, userView } : whole
   // Only the annotated run knows the `await`s through which a Node.js program's error passed.
   const stack = annotated.run.violations[0]?.stack ?? violation.stack
   const frame = findThrowingFrame(stack)
   const code = (frame && readLine?.(frame.path, frame.line)?.trim()) || null
   const facts = {
     violation: described,
-    ...describeFailure({ ...described, ...(stack && { stack }) }, analysis, historyEvidence, code),
+    ...describeFailure(
+      { ...described, ...(stack && { stack }) },
+      userView || whole,
+      historyEvidence,
+      code,
+    ),
     source: frame?.location ?? null,
     thrown: annotated.thrown,
     historyEvidence,

@@ -1,7 +1,8 @@
 import { listSameKindNodes } from '../../problems/node-lists.ts'
-import { newReplica } from '../../problems/sessions.ts'
+import { logService, newReplica } from '../../problems/sessions.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
+import { withService } from '../../simulator/node/service.ts'
 import { withNamedRules } from '../../simulator/node/variants/named-rules.ts'
 import { handleCatchUpTimeout } from './catch-up.ts'
 import { restoreReplica } from './commitment.ts'
@@ -42,6 +43,16 @@ const definition = defineNode<RaftServer, Message, Settings, TimeoutName>('raft'
   steady: ['election', 'heartbeat', 'checkQuorum', 'transfer', 'change', 'catchUp'],
 })
 
+const service = withService(definition, {
+  ...logService,
+  name: 'Raft',
+  internal: Object.keys(serverMessageHandlers),
+  requests: [...logService.requests, 'changeMembership', 'transferLeadership'],
+  applied: 'lastApplied',
+  describeLeader: ({ role, currentTerm }) =>
+    role.type === 'leader' ? `leader of term ${currentTerm}` : null,
+})
+
 /**
  * A Raft server, which implements a replicated log. It follows Ongaro & Ousterhout, "In search of
  * an understandable consensus algorithm (extended version)", 2014 (cited by section and figure),
@@ -55,7 +66,7 @@ const definition = defineNode<RaftServer, Message, Settings, TimeoutName>('raft'
  *   holds: [...raftInvariants, linearizable(keyValueModel())],
  * })
  */
-export const raft = withNamedRules(withParsedOptions(definition, resolveRaftOptions), rules, [
+export const raft = withNamedRules(withParsedOptions(service, resolveRaftOptions), rules, [
   'isUpToDate',
   'isElected',
   'commitIndex',

@@ -1,6 +1,7 @@
 // Linearizable Raft reads that bypass the log: by read index, or under a lease (Ongaro's
 // dissertation, 2014, §6.4).
 
+import { evaluateQuery } from '../../problems/sessions.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { type Ctx, readClock } from './context.ts'
 import { getCurrentConfiguration } from './log.ts'
@@ -25,7 +26,7 @@ export function serveReads(server: RaftServer, leader: Leader, ctx: Ctx): void {
     else
       ctx.replyTo(read.caller, {
         type: 'result',
-        output: machine.read(server.replica.machine, read.command),
+        output: evaluateQuery(server.replica, machine, read.command),
       })
     leader.reads.shift()
   }

@@ -3,8 +3,10 @@ import { type Micros, ms } from '../../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../../simulator/node/parsed-options.ts'
+import { withService } from '../../../simulator/node/service.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import type { ChainMessage, Configuration } from './messages.ts'
+import { chainService } from './service.ts'
 import { getHeartbeatInterval } from './state.ts'
 
 /** The options of a chain's master. */
@@ -108,7 +110,7 @@ const master = defineNode<ChainMaster, ChainMessage, ChainMasterOptions, 'look'>
  * @throws UsageError for invalid options.
  */
 export const chainMaster = withOptionChecks(
-  master,
+  withService(master, chainService),
   'chainMaster()',
   { servers: is.names(), timeout: is.time(), heartbeat: is.time() },
   ['servers'],

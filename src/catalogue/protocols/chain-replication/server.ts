@@ -6,15 +6,18 @@ import { checkStateMachine } from '../../../problems/state-machine.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { getMonotonicOrigin } from '../../../simulator/node/instance/clock.ts'
 import { withOptionChecks } from '../../../simulator/node/parsed-options.ts'
+import { withService } from '../../../simulator/node/service.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { chainReplicationBugs, selectRules } from './bugs.ts'
 import { linkHandlers, reportReady } from './links.ts'
 import type { ChainMessage } from './messages.ts'
+import { chainService } from './service.ts'
 import {
   type ChainServer,
   type ChainServerOptions,
   type Ctx,
   getHeartbeatInterval,
+  isHead,
 } from './state.ts'
 import { updateHandlers } from './updates.ts'
 
@@ -86,7 +89,10 @@ const server = defineNode<ChainServer, ChainMessage, ChainServerOptions, 'heartb
  * @throws UsageError for invalid options.
  */
 export const chainServer = withOptionChecks(
-  server,
+  withService(server, {
+    ...chainService,
+    describeLeader: (state, self) => (isHead(state, self) ? 'the head of the chain' : null),
+  }),
   'chainServer()',
   {
     master: is.name(),

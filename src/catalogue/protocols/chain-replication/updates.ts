@@ -4,7 +4,7 @@
 
 import { getKey, keyValueStore } from '../../../problems/machines/key-value-store.ts'
 import { type LogRequest, toLoggedCommand } from '../../../problems/replicated-log.ts'
-import { applyOnce } from '../../../problems/sessions.ts'
+import { applyOnce, evaluateQuery } from '../../../problems/sessions.ts'
 import type { KeyValueInput } from '../../../simulator/checkers/models/key-value.ts'
 import type { Caller } from '../../../simulator/node/context.ts'
 import { selectRules } from './bugs.ts'
@@ -66,7 +66,7 @@ function respondToRead(
   ctx: Ctx,
 ): void {
   const { machine = keyValueStore } = ctx.options
-  ctx.replyTo(caller, { type: 'result', output: machine.read((clean ?? replica).machine, command) })
+  ctx.replyTo(caller, { type: 'result', output: evaluateQuery(clean ?? replica, machine, command) })
 }
 
 /**

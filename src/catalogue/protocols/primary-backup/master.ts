@@ -8,8 +8,10 @@ import { type Micros, ms } from '../../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../../simulator/node/parsed-options.ts'
+import { withService } from '../../../simulator/node/service.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import type { PrimaryBackupMessage, Roles } from './messages.ts'
+import { primaryBackupService } from './service.ts'
 
 /** The options of the master of a primary and its backups. */
 export interface PrimaryBackupMasterOptions {
@@ -179,7 +181,7 @@ const master = defineNode<
  * @throws UsageError for invalid options.
  */
 export const primaryBackupMaster = withOptionChecks(
-  master,
+  withService(master, primaryBackupService),
   'primaryBackupMaster()',
   { servers: is.names(), timeout: is.time(), heartbeat: is.time() },
   ['servers'],

@@ -7,6 +7,7 @@ import { type LogRequest, toLoggedCommand } from '../../../problems/replicated-l
 import {
   type Applied,
   applyOnce,
+  evaluateQuery,
   type LoggedCommand,
   newReplica,
   type Replica,
@@ -17,9 +18,11 @@ import { type Micros, ms } from '../../../simulator/kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../../simulator/node/parsed-options.ts'
+import { withService } from '../../../simulator/node/service.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { type PrimaryBackupBug, primaryBackupBugs, selectRules } from './bugs.ts'
 import type { PrimaryBackupMessage, Roles } from './messages.ts'
+import { primaryBackupService } from './service.ts'
 
 /** The options of a primary–backup server. */
 export interface PrimaryBackupOptions {
@@ -149,7 +152,11 @@ const definition = defineNode<
  * @throws UsageError for invalid options.
  */
 export const primaryBackup = withOptionChecks(
-  definition,
+  withService(definition, {
+    ...primaryBackupService,
+    describeLeader: ({ roles, starts, reign }, self) =>
+      roles?.primary === self && roles.starts[self] === starts ? `primary of term ${reign}` : null,
+  }),
   'primaryBackup()',
   {
     master: is.name(),
@@ -214,7 +221,7 @@ function handleRequest(state: PrimaryBackupServer, message: LogRequest, ctx: Ctx
   }
   const { caller } = ctx
   if (message.type === 'query') {
-    const output = machine.read(state.replica.machine, message.command)
+    const output = evaluateQuery(state.replica, machine, message.command)
     state.waiting.push({ index: state.applied, caller, answer: { type: 'result', output } })
   } else {
     const entry = toLoggedCommand(message)

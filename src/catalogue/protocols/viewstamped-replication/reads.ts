@@ -1,6 +1,7 @@
 // Linearizable reads in viewstamped replication (Liskov & Cowling 2012).
 
 import { keyValueStore } from '../../../problems/machines/key-value-store.ts'
+import { evaluateQuery } from '../../../problems/sessions.ts'
 import type { Messages } from './messages.ts'
 import {
   type Ctx,
@@ -58,7 +59,7 @@ export function serveReads(state: ViewstampedReplica, primary: Primary, ctx: Ctx
   for (let read = primary.reads[0]; read !== undefined; read = primary.reads[0]) {
     const { round, opNumber, caller, command } = read
     if (state.commitNumber < opNumber || !isConfirmed(primary, round, ctx)) return
-    ctx.replyTo(caller, { type: 'result', output: machine.read(state.replica.machine, command) })
+    ctx.replyTo(caller, { type: 'result', output: evaluateQuery(state.replica, machine, command) })
     primary.reads.shift()
   }
 }

@@ -2,10 +2,11 @@
 // all messages during recovery.
 
 import { keyValueStore } from '../../../problems/machines/key-value-store.ts'
-import { newReplica } from '../../../problems/sessions.ts'
+import { logService, newReplica } from '../../../problems/sessions.ts'
 import { checkStateMachine } from '../../../problems/state-machine.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../../simulator/node/parsed-options.ts'
+import { withService } from '../../../simulator/node/service.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { selectRules, viewstampedReplicationBugs } from './bugs.ts'
 import type { ViewstampedReplicationMessage } from './messages.ts'
@@ -79,13 +80,27 @@ const replica = defineNode<
   },
 })
 
+const service = withService(replica, {
+  ...logService,
+  name: 'Viewstamped Replication',
+  internal: Object.keys({
+    ...normalHandlers,
+    ...viewChangeHandlers,
+    ...stateTransferHandlers,
+    ...recoveryHandlers,
+  }),
+  applied: 'commitNumber',
+  describeLeader: ({ status, viewNumber }) =>
+    status.type === 'primary' ? `primary of view ${viewNumber}` : null,
+})
+
 /**
  * A replica of viewstamped replication (Liskov & Cowling, "Viewstamped Replication Revisited",
  * 2012). The log is kept in the memory of several replicas, not on disk. The primary of each view
  * is fixed in advance, so there are no elections.
  * @throws UsageError for invalid options.
  */
-export const viewstampedReplication = withOptionChecks(replica, 'viewstampedReplication()', {
+export const viewstampedReplication = withOptionChecks(service, 'viewstampedReplication()', {
   machine: checkStateMachine,
   primaryTimeout: is.range({ example: '[ms(150), ms(300)]' }),
   heartbeat: is.time(),

@@ -3,6 +3,7 @@ import type { RaftOptions, Settings } from '../../../protocols/raft/options.ts'
 import { raft } from '../../../protocols/raft/raft.ts'
 import type { Leader, RaftServer } from '../../../protocols/raft/state.ts'
 import type { NodeFactory } from '../../../simulator/node/definition.ts'
+import { recordOriginal } from '../../../simulator/node/variants/originals.ts'
 import type { RangeCommand } from './range.ts'
 
 function hasUncommittedSplit(server: RaftServer): boolean {
@@ -24,7 +25,10 @@ function createGroupSpec(options: RaftOptions) {
   const mayChangeMembership = (server: RaftServer, leader: Leader) =>
     settings.rules.mayChangeMembership(server, leader) &&
     !(mayReplaceVotersNext(server, leader) && hasUncommittedSplit(server))
-  return { ...spec, options: { ...settings, rules: { ...settings.rules, mayChangeMembership } } }
+  const rules = { ...settings.rules, mayChangeMembership }
+  // The copy must still show a report that a bug is planted.
+  if (options.bug !== undefined) recordOriginal(rules, settings.rules)
+  return { ...spec, options: { ...settings, rules } }
 }
 
 /**

@@ -12,12 +12,13 @@
 
 import { groupBy, sortBy, sumBy } from '../../../simulator/data/collections.ts'
 import { assert } from '../../../simulator/kernel/errors.ts'
-import type { Analysis } from '../analysis.ts'
+import { type Analysis, hasFoldedGroups } from '../analysis.ts'
 import { isRefused } from '../described-calls.ts'
 import { formatRoundedTime } from '../event-text.ts'
 import { countSteps, listOwnSteps, type Row } from '../summary/row.ts'
 import { mentionsAny } from '../timeline/named-values.ts'
 import { formatNodes } from '../timeline/step-text.ts'
+import { hasEffect, isMachineCall } from '../timeline/steps.ts'
 import { isEssential, isFaultRow, listLandmarks } from './landmarks.ts'
 import { changesOnlyTimes, RowKinds } from './row-kinds.ts'
 
@@ -80,9 +81,13 @@ export function foldRows(
   const byKind = group((row) => kinds.getKind(row))
   if (listRequired(byKind).size <= rowsMax) return choose(byKind)
 
+  const isSystem = hasFoldedGroups(analysis)
   const getOutline = (row: Row) =>
-    `${kinds.getOutline(row)} ${mentionsAny(row.contents, analysis.findings.values)}`
-  const byOutline = mergeKinds(byKind, getOutline, kindShare * rowsMax - essential.length)
+    isSystem && showsOnlyValues(row)
+      ? kinds.getKind(row)
+      : `${kinds.getOutline(row)} ${mentionsAny(row.contents, analysis.findings.values)}`
+  const groupsMax = kindShare * rowsMax - essential.length
+  const byOutline = mergeKinds(byKind, getOutline, groupsMax, isSystem ? 2 : repetitionsMin)
   const required = listRequired(byOutline)
   if (required.size <= rowsMax) return choose(byOutline)
   const faults = orderFromEnds(essential.filter(isFaultRow))
@@ -114,6 +119,18 @@ export function foldSeries(rows: readonly Row[], analysis: Analysis): FoldedRows
   return countRepetitions(rows, groups, new Set(printed))
 }
 
+/** Keeps the first row of each key, and those that the violation names. */
+export function foldByKey(
+  rows: readonly Row[],
+  analysis: Analysis,
+  getKey: (row: Row) => string,
+): readonly Row[] {
+  const groups = [...groupBy(rows, getKey).values()]
+  const essential = rows.filter((row) => isEssential(row, analysis))
+  return countRepetitions(rows, groups, new Set([...essential, ...groups.map(([row]) => row!)]))
+    .rows
+}
+
 /**
  * Groups the idle timers, and the equal polls and retries between two faults. If there is room, a
  * change separates them too, because a reply that stays the same may then be stale.
@@ -136,14 +153,30 @@ function groupEqualRows(rows: readonly Row[], kinds: RowKinds): Groups {
 }
 
 /** Merges the kinds of one outline, starting with the outline that has most, until they fit. */
-function mergeKinds(byKind: Groups, getOutline: (row: Row) => string, groupsMax: number): Groups {
+function mergeKinds(
+  byKind: Groups,
+  getOutline: (row: Row) => string,
+  groupsMax: number,
+  kindsMin: number,
+): Groups {
   const outlines = groupBy(byKind, ([first]) => getOutline(first!))
   let count = byKind.length
   return sortBy(outlines.values(), ({ length }) => -length).flatMap((groups) => {
-    if (count <= groupsMax || groups.length < repetitionsMin) return groups
+    if (count <= groupsMax || groups.length < kindsMin) return groups
     count -= groups.length - 1
     return [sortBy(groups.flat(), ({ event }) => event)]
   })
+}
+
+/**
+ * Whether a row is a call that leaves its state machine as it is, or a reply of one that is ignored.
+ * Only their values tell these apart.
+ */
+function showsOnlyValues({ kind, steps: [step] }: Row): boolean {
+  if (kind !== 'step' || step === undefined) return false
+  if (isMachineCall(step)) return step.changes.length === 0
+  const isReply = step.event.kind === 'deliver' && step.sender && isMachineCall(step.sender)
+  return isReply === true && !hasEffect(step)
 }
 
 function hasChanges(row: Row): boolean {

@@ -3,7 +3,7 @@
 // name, whether a number in the state goes up or down, a value that the failure names, a fault that
 // hit the message or one that led to it, and a restart of the node.
 
-import type { Change } from '../../../simulator/data/change.ts'
+import type { Change, PathKey } from '../../../simulator/data/change.ts'
 import { getOrCreate, partitionPoint, sortBy } from '../../../simulator/data/collections.ts'
 import { isObject } from '../../../simulator/data/kind.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
@@ -71,8 +71,8 @@ export class RowKinds {
       steps.some(getDeparture),
       steps.some(({ description }) => description?.removesFile),
       joinDistinct(
-        steps.flatMap(({ changes }) =>
-          changes.map(({ path }) => this.mask(getKeyName(path[0] ?? ''), node)),
+        steps.flatMap((step) =>
+          step.changes.map(({ path }) => this.mask(getKeyName(getTopField(path, step)), node)),
         ),
       ),
       kind === 'step' &&
@@ -116,6 +116,9 @@ export class RowKinds {
     }
     const [step] = row.steps
     if (kind !== 'step' || step === undefined) return this.listWords(contents, node)
+    const { service } = step
+    if (service !== undefined && 'input' in service)
+      return this.describeValue({ input: service.input, result: service.result }, node)
     const message = getMessage(step.event)
     if (message === undefined || readPacket(message))
       return this.listWords(step.description?.text ?? '', node)
@@ -199,10 +202,16 @@ export function changesOnlyTimes({ kind, steps: [step] }: Row): boolean {
   return changes.length > 0 && changes.every(({ after }) => isUnixTime(after))
 }
 
+/** The top-level fields of a command are those of its state machine. */
+function getTopField(path: Change['path'], { service }: Step): PathKey {
+  return path[service !== undefined && 'depth' in service ? service.machineDepth : 0] ?? ''
+}
+
 function describeTrigger({ kind, steps: [step], contents }: Row): string {
   if (kind !== 'step') return kind
   if (step === undefined) return contents
-  const { event, description, timerFired } = step
+  const { event, description, timerFired, service } = step
+  if (event.kind === 'output') return `${service!.type} ${service!.group}`
   const timer = description === undefined ? timerFired?.label : description.label
   return `${event.kind} ${getMessage(event)?.type ?? timer}`
 }

@@ -15,6 +15,7 @@ import {
   getDeparture,
   hasEffect,
   isIdleTimer,
+  isRouting,
   listChangedPaths,
   type Step,
 } from '../timeline/steps.ts'
@@ -74,9 +75,9 @@ export function findLivelock(analysis: Analysis, rowsMax: number): Livelock {
   const isIdle =
     messages.length > 0 && messages.every(createHeartbeatTest(steps, analysis.findings))
   if (isIdle) return { rows: [], shown: [] }
-  const all = omitHealthyExchanges(round, analysis).map((step) =>
-    createStepRow([step], analysis, describeSeries(step, seriesByStep.get(step)!)),
-  )
+  const all = omitHealthyExchanges(round, analysis)
+    .filter((step) => !isRouting(step))
+    .map((step) => createStepRow([step], analysis, describeSeries(step, seriesByStep.get(step)!)))
   const rows = sortBy(all, (row) => (isMarked(row) ? -1 : Number(!row.steps.some(isStuck)))).slice(
     0,
     rowsMax,

@@ -26,7 +26,10 @@ export function listSliceRows(analysis: Analysis): Row[] {
   const writers = findPreviousWriters(steps)
   const listSender = ({ event: { kind, cause }, origin }: Step) =>
     kind === 'lost' ? [] : [graph.byEvent.get((kind === 'worked' ? cause : origin?.step) ?? -1)]
-  const continuous = addCauses(needed, (step) => [...listSender(step), ...writers.get(step)!])
+  const continuous = addCauses(needed, (step) => [
+    ...listSender(step),
+    ...(writers.get(step) ?? []),
+  ])
   const included =
     continuous.size <= continuousStepsMax ? continuous : addCauses(needed, listSender)
   const listed = steps.filter((step) => included.has(step) && !unlistedKinds.has(step.event.kind))

@@ -61,7 +61,11 @@ const detail: Detail = { messageLength: 180, valueLength: 80, changesMax: 8, sen
 /** @param selected The steps of the summary's rows. */
 export function createBrief(analysis: Analysis, selected: ReadonlySet<Step>): Brief {
   const { graph, findings, nodes, required, lines: all } = analysis
-  const lines = all.filter((line) => line.some((step) => selected.has(step) || required.has(step)))
+  // The summary may show only a part of what happened in an event.
+  const events = new Set([...selected].map(({ event }) => event.index))
+  const lines = all.filter((line) =>
+    line.some((step) => events.has(step.event.index) || required.has(step)),
+  )
   const shown = new Map(lines.flat().map((step) => [step, undefined]))
   const context = createTextContext(analysis, shown, detail)
   const isInSlice = createSliceTest(graph, findings.slice)

@@ -75,9 +75,9 @@ export function foldSteps(
   let faultCount = 0
   // The state changes so far at each node; under `null`, their total.
   const changeCounts = new Map<string | null, number>()
-  const repetitions = new Map<string, Step[]>()
+  const repetitions = new Map<string | Step, Step[]>()
   for (const step of steps) {
-    const { index, kind, node, peer } = step.event
+    const { kind, node, peer } = step.event
     if (kind === 'fault' || kind === 'crash' || (kind === 'boot' && step.event.at > 0)) faultCount++
     // A message may change the variables of a generator or of real code, which are not visible.
     const mayChange = step.changes.length > 0 || (kind === 'deliver' && step.reads === undefined)
@@ -92,7 +92,7 @@ export function foldSteps(
     const key = [epoch, node, peer, isFaulty(step, harmless), getBehaviourKey(step, graph)].join(
       '\n',
     )
-    appendTo(repetitions, isFoldable ? key : String(index), step)
+    appendTo(repetitions, isFoldable ? key : step, step)
   }
   // Only neighbours share a line, so that no step moves past another.
   const broadcasts = groupAdjacent(repetitions.values(), (line) => {
@@ -126,6 +126,8 @@ export function getBehaviourKey(step: Step, graph: StepGraph): string {
     content,
     step.source,
     step.unread.length,
+    // The request of a command is a step, and only says where the command came from.
+    shortJson(step.service && { ...step.service, request: null }, Infinity),
     ...step.workStarted.map(({ message }) => message?.type),
     shortJson(getDeparture(step), Infinity),
     // A late copy of a message is not a repetition.

@@ -22,6 +22,7 @@ import { annotateReadings } from './clock-readings.ts'
 import { type Line, listDistinctRecipients } from './lines.ts'
 import { listLocalEffects, outputLength } from './local-effects.ts'
 import { formatKind, shortenPayloads } from './payload-text.ts'
+import { formatServiceHead, listServiceEffects, omitPartName } from './service-text.ts'
 import { formatGiven, joinWithinLength } from './state-text.ts'
 import {
   contentLength,
@@ -32,6 +33,7 @@ import {
   isIdleTimer,
   isLate,
   isLost,
+  isMachineCall,
   isMuchLater,
   listResetTimers,
   type Step,
@@ -114,6 +116,8 @@ export function formatTrigger(
   { isImportant, formatValue }: Pick<TextContext, 'isImportant' | 'formatValue'> = plainValues,
 ): string {
   const { event, description, timerFired, fault } = step
+  const serviceHead = formatServiceHead(step, messageLength, { formatValue })
+  if (serviceHead !== undefined) return serviceHead
   if (event.kind === 'violation')
     return `✗ ${description?.label ?? (event.detail as Violation).property}`
   if (event.kind === 'timeout' && description?.text === undefined && timerFired !== undefined) {
@@ -141,7 +145,8 @@ function listRemarks(step: Step, { shown, graph }: TextContext): string[] {
     shown.get(other) ? `in step ${shown.get(other)}` : `at ${formatRoundedTime(other.event.at)}`
   const remarks: string[] = []
   // A run of real code has many messages, most of which directly follow their senders.
-  const namesSender = description === undefined && shown.get(sender) !== undefined
+  const namesSender =
+    description === undefined && !isMachineCall(step) && shown.get(sender) !== undefined
   if (sender && (namesSender || (isLate(step, graph) && !isDuplicate(step))))
     remarks.push(`sent ${locate(sender)}`)
   const reason = getLossReason(step)
@@ -186,12 +191,13 @@ function listEffects(line: Line, context: TextContext, listsCalls: boolean): str
   const [step] = line as [Step]
   const { description } = step
   const effects = [
-    ...listLocalEffects(step, context, listsCalls),
+    ...listLocalEffects(omitPartName(step), context, listsCalls),
+    ...listServiceEffects(step, context),
     description && listsCalls ? '' : formatSends(step, context),
     description ? '' : formatTimers(line, context),
     description ? '' : describeWork(step),
     description ? '' : describeUnread(step),
-    describeOutcome(step, context),
+    step.service ? '' : describeOutcome(step, context),
     formatGiven(line, context),
   ]
   return effects.filter((text) => text !== '')
@@ -254,7 +260,11 @@ export function formatSends(step: Step, context: TextContext): string {
   const isReply = (copies: Send[]) => copies.length === 1 && getRecipient(copies[0]!) === event.peer
   // A property of the trace may object to the message itself.
   const isChecked = required.has(step) && findings.propertyReads.events.length > 0
-  const length = isChecked ? context.messageLength : context.sentLength
+  // The reply of a state machine holds its result, which the step prints.
+  const isResult = isMachineCall(step)
+  const arrives = (send: Send) => getOutcomes(send).length > 0 && !isLost(send, graph)
+  if (isResult && sends.length === 1 && isReply(sends) && arrives(sends[0]!)) return ''
+  const length = isChecked ? context.messageLength : isResult ? 0 : context.sentLength
   const byContent = groupBy(sends, ({ message }) =>
     length === 0 ? formatKind(message) : formatContent(message),
   )

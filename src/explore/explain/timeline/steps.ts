@@ -38,6 +38,52 @@ export interface Step extends RecordedEvent {
   readonly changesRole: boolean
   /** Equal for steps that differ only in values and node names. */
   readonly shape: string
+  /** Set if a replica of a shipped protocol ran in its event, whose internal effects are left out. */
+  readonly service?: ServiceAction
+}
+
+/**
+ * What a step shows of such an event. `group` names the replica's part, and is empty for a node.
+ * - `command`, `query`: a call of the state machine. In the path of a change, `depth` keys lead to
+ *   the replica, and `machineDepth` to its machine.
+ * - `election`: the replica becomes the leader.
+ * - `host`: what the node itself did with its message or timer, such as passing a request to its
+ *   part. Such a request is given unless the message holds it. `isRouting` says that it did no more.
+ * - `callback`: the same after an internal message or timer.
+ *
+ * Only a `host` step has its event's own kind, and any other has the kind `output`.
+ */
+export type ServiceAction = { readonly group: string } & Readonly<
+  | {
+      type: 'command' | 'query'
+      depth: number
+      machineDepth: number
+      input: unknown
+      result: { readonly output: unknown } | undefined
+      /** The arrival of the client's request, if it is known. */
+      request: Step | undefined
+    }
+  | { type: 'election'; role: string }
+  | {
+      type: 'host' | 'callback'
+      passed: readonly { readonly group: string; readonly request?: AnyMessage | undefined }[]
+      isRouting: boolean
+    }
+>
+
+/** Whether a step is a command or query of a shipped protocol's state machine. */
+export function isMachineCall({ service }: Step): boolean {
+  return service?.type === 'command' || service?.type === 'query'
+}
+
+/** Whether a node only passes a request to its part in a step. */
+export function isRouting({ service }: Step): boolean {
+  return service?.type === 'host' && service.isRouting
+}
+
+/** Returns the arrival of the request that a step of a state machine serves. */
+export function getRequest({ service }: Step): Step | undefined {
+  return service !== undefined && 'request' in service ? service.request : undefined
 }
 
 /** The steps of a run, and how they are connected. */
@@ -71,11 +117,13 @@ export const contentLength = 2_000
  * (`hasKnownChanges`). The others are left out, unless they crash a node, cause the violation,
  * run real code, concern an entry of the fault script or have `children`.
  * @param latency The fixed latency of the run's network, if it has one.
+ * @param isWhole Whether to leave no event out.
  */
 export function buildSteps(
   events: readonly RecordedEvent[],
   reads: ReadonlyMap<number, Reads>,
   latency: Micros | undefined,
+  isWhole = false,
 ): StepGraph {
   const caused = groupBy(
     events.map(({ event }) => event),
@@ -97,6 +145,7 @@ export function buildSteps(
       (child) => !standaloneKinds.has(child.kind) && child.kind !== 'duplicate',
     )
     const isLandmark =
+      isWhole ||
       recorded.scriptEntries.length > 0 ||
       recorded.description !== undefined ||
       getDeparture(recorded) !== undefined ||
@@ -180,8 +229,8 @@ function hideControlPacket(recorded: RecordedEvent): RecordedEvent {
   }
 }
 
-function getLatency({ event, sender }: Step): Micros | undefined {
-  return sender && event.node !== event.peer ? event.at - sender.event.at : undefined
+function getLatency({ event, origin, sender }: Step): Micros | undefined {
+  return origin && sender && event.node !== event.peer ? event.at - sender.event.at : undefined
 }
 
 /** Whether a step's message took more than twice the usual time. */

@@ -1,12 +1,14 @@
 import { validateDriftBound } from '../../../problems/leases.ts'
 import type { Quorums } from '../../../problems/quorums/quorums.ts'
 import { validateQuorums } from '../../../problems/quorums/validation.ts'
-import { newReplica } from '../../../problems/sessions.ts'
+import { logService, newReplica } from '../../../problems/sessions.ts'
 import { checkStateMachine } from '../../../problems/state-machine.ts'
 import { clone } from '../../../simulator/data/clone.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../../simulator/node/parsed-options.ts'
+import { withService } from '../../../simulator/node/service.ts'
 import * as is from '../../../simulator/options/checks.ts'
+import { formatBallot } from '../ballot.ts'
 import { replicaMessageHandlers } from './ballots.ts'
 import { selectRules } from './bugs.ts'
 import {
@@ -64,13 +66,22 @@ const definition = defineNode<MultiPaxosNode, MultiPaxosMessage, MultiPaxosOptio
   },
 )
 
+const service = withService(definition, {
+  ...logService,
+  name: 'Multi-Paxos',
+  internal: Object.keys(replicaMessageHandlers),
+  applied: 'lastApplied',
+  describeLeader: ({ role, promised }) =>
+    role.type === 'leader' ? `leader of ballot ${formatBallot(promised!)}` : null,
+})
+
 /**
  * Multi-Paxos (Lamport 2001, §3): a log in which every slot is an instance of Paxos. A stable
  * leader has one ballot promised for all slots and needs only phase 2. Catch-up, snapshots and
  * master leases follow Chandra, Griesemer & Redstone, "Paxos Made Live" (2007, §4–5).
  * @throws UsageError for unknown or invalid options.
  */
-export const multiPaxos = withOptionChecks(definition, 'multiPaxos()', {
+export const multiPaxos = withOptionChecks(service, 'multiPaxos()', {
   quorums: (value, option) => validateQuorums(value as Quorums, { option }),
   machine: checkStateMachine,
   leaderTimeout: is.range({ example: '[ms(150), ms(300)]' }),

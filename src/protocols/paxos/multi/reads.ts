@@ -1,3 +1,4 @@
+import { evaluateQuery } from '../../../problems/sessions.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { extendLease, requestLease } from './master-lease.ts'
 import {
@@ -69,7 +70,7 @@ export function serveReads(state: MultiPaxosNode, leader: Leader, ctx: Ctx): voi
     const { round, slot, caller, command } = read
     if (state.lastApplied < slot || !isPhaseQuorum(2, listRoundAcks(leader, round, ctx), ctx))
       return
-    const output = getMachine(ctx.options).read(state.replica.machine, command)
+    const output = evaluateQuery(state.replica, getMachine(ctx.options), command)
     ctx.replyTo(caller, { type: 'result', output })
     leader.reads.shift()
   }

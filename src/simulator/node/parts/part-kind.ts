@@ -5,6 +5,7 @@ import type { AnyMessage, Context, Synced } from '../context.ts'
 import type { NodeDefinition, NodeSpec, PartDescriptor, PartInstance } from '../definition.ts'
 import { functionWatcher } from '../function-watcher.ts'
 import { getPersistentState, listModifiedPersistentFields } from '../persistent-state.ts'
+import { serviceWatcher } from '../service.ts'
 import { checkResult, type NodeInput, step } from '../step.ts'
 import {
   decodeTimerKey,
@@ -196,10 +197,11 @@ export class PartKind implements PartDescriptor, PartOwner {
     correlation: unknown,
   ): void {
     const { answered } = this.handlers
-    if (answered !== undefined)
-      getTaskQueue(ctx, this.name).push(() =>
-        this.checkCallback(parentState, ctx, answered(parentState, reply, ctx, correlation, id)),
-      )
+    if (answered === undefined) return
+    getTaskQueue(ctx, this.name).push(() => {
+      serviceWatcher?.recordCallback('answered', answered)
+      this.checkCallback(parentState, ctx, answered(parentState, reply, ctx, correlation, id))
+    })
   }
 
   /** Cancels the timers of an instance that is being removed. */
@@ -227,15 +229,32 @@ export class PartKind implements PartDescriptor, PartOwner {
     const instance = this.of(parentState)[id]
     // The instance was removed after this task was queued.
     if (instance === undefined) return
-    let options = this.resolveOptions(id, instance.given, ctx.options)
-    if (functionWatcher !== null && !this.definition.isUserKind)
-      options = functionWatcher.watch(options)
-    const partCtx = new PartContext(this, id, instance, options, caller, parentState, ctx)
+    const options = this.resolveOptions(id, instance.given, ctx.options)
+    const watched =
+      functionWatcher === null || this.definition.isUserKind
+        ? options
+        : functionWatcher.watch(options)
+    const partCtx = new PartContext(this, id, instance, watched, caller, parentState, ctx)
     setRunningPart(partCtx)
-    step(this.definition, instance.state, input, partCtx)
+    if (serviceWatcher === null) step(this.definition, instance.state, input, partCtx)
+    else this.runWatched(id, options, instance.state, input, partCtx)
     setRunningPart(null)
     const { changed } = this.handlers
+    if (changed !== undefined) serviceWatcher?.recordCallback('changed', changed)
     this.checkCallback(parentState, ctx, changed?.(parentState, instance.state, ctx, id))
+  }
+
+  /** A method of its own, so that a run without a watcher creates no closure. */
+  private runWatched(
+    id: string,
+    options: unknown,
+    state: object,
+    input: NodeInput,
+    ctx: Context,
+  ): void {
+    const { name, definition } = this
+    const event = { name, id, definition, options, state, input }
+    serviceWatcher!.runPart(event, () => step(definition, state, input, ctx))
   }
 
   /** A callback is a handler of the parent, and its result is ignored too. */

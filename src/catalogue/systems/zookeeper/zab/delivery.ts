@@ -1,4 +1,4 @@
-import { type Applied, applyOnce } from '../../../../problems/sessions.ts'
+import { type Applied, applyOnce, evaluateQuery } from '../../../../problems/sessions.ts'
 import type { Ctx } from './context.ts'
 import { isAfter, logLength, type Transaction, transactionAt, type Zxid } from './history.ts'
 import { isSnapshotDue } from './snapshots.ts'
@@ -23,10 +23,18 @@ export function deliver(server: ZabServer, upTo: Zxid, ctx: Ctx): void {
 /**
  * Applies a transaction to the state machine. A `broadcast` is left to the node that embeds Zab.
  */
-function apply({ replica, lastCommitted }: ZabServer, { value }: Transaction, ctx: Ctx): Applied {
+function apply(
+  { replica, lastCommitted, role }: ZabServer,
+  { value }: Transaction,
+  ctx: Ctx,
+): Applied {
   const { machine } = ctx.options
   if (value.type === 'broadcast') return { type: 'result', output: null }
-  return value.type === 'query'
-    ? { type: 'result', output: machine.read(replica.machine, value.command) }
-    : applyOnce(replica, machine, lastCommitted + 1, value)
+  if (value.type !== 'query') return applyOnce(replica, machine, lastCommitted + 1, value)
+  // Only the leader's result reaches the client, so reports leave out those of the followers.
+  const output =
+    role.type === 'leading'
+      ? evaluateQuery(replica, machine, value.command)
+      : machine.read(replica.machine, value.command)
+  return { type: 'result', output }
 }

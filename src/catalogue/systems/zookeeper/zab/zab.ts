@@ -1,8 +1,9 @@
 // The Zab server: routes each message and timer to its handler. `state.ts` documents the fields.
 
-import { newReplica } from '../../../../problems/sessions.ts'
+import { logService, newReplica } from '../../../../problems/sessions.ts'
 import { defineNode } from '../../../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../../../simulator/node/parsed-options.ts'
+import { withService } from '../../../../simulator/node/service.ts'
 import type { Timeout } from './context.ts'
 import { finalizeElection, handleNotification } from './election.ts'
 import { flushUnwritten, followerHandlers, leaveLeader } from './following.ts'
@@ -93,10 +94,26 @@ const server = defineNode<ZabServer, ZabMessage, ZabSettings, Timeout>('zab', {
   steady: ['tellAgain', 'decide', 'ping', 'limit', 'write', 'snapshot'],
 })
 
+// A `broadcast` bypasses the state machine, so a report cannot tell whether it was served correctly.
+const service = withService(server, {
+  ...logService,
+  name: 'Zab',
+  internal: [
+    'notification',
+    'disconnected',
+    ...Object.keys({ ...leaderHandlers, ...followerHandlers }),
+  ],
+  applied: 'lastCommitted',
+  describeLeader: ({ role, currentEpoch }) =>
+    role.type === 'leading' && role.phase === 'broadcast'
+      ? `leader of epoch ${currentEpoch}`
+      : null,
+})
+
 /**
  * A server of Zab, ZooKeeper's atomic broadcast protocol, which provides a replicated log. It
  * follows the TLA+ specification (`high-level-spec/Zab.tla` in Disalg-ICS-NJU/zookeeper-tla-spec),
  * with ZooKeeper's election and synchronization.
  * @throws UsageError if an option is invalid.
  */
-export const zab = withParsedOptions(server, resolveZabSettings)
+export const zab = withParsedOptions(service, resolveZabSettings)
