@@ -1,5 +1,9 @@
 import { getOrCreate } from '../simulator/data/collections.ts'
-import { recordOriginal } from '../simulator/node/variants/originals.ts'
+import {
+  noteSelectedRules,
+  recordOriginal,
+  recordPlantedBug,
+} from '../simulator/node/variants/originals.ts'
 import * as is from '../simulator/options/checks.ts'
 
 /**
@@ -21,6 +25,9 @@ export interface Mutant<Rules> extends PlantedBug {
   readonly rules: Partial<Rules>
 }
 
+/** A bug that is planted in another way has no rules. */
+type BugEntry<Rules> = PlantedBug & Partial<Mutant<Rules>>
+
 /**
  * Returns `rules` with the named bug's overrides applied, or unchanged if `bug` is undefined.
  * `option` names the option in error messages.
@@ -28,13 +35,15 @@ export interface Mutant<Rules> extends PlantedBug {
  */
 export function withBug<Rules extends object>(
   rules: Rules,
-  bugs: Readonly<Record<string, Partial<Mutant<Rules>>>>,
+  bugs: Readonly<Record<string, BugEntry<Rules>>>,
   bug: string | undefined,
   option = 'bug',
 ): Rules {
   if (bug === undefined) return rules
   const mutant = bugs[is.oneOf(Object.keys(bugs))(bug, option)]!
-  return recordOriginal({ ...rules, ...mutant.rules }, rules)
+  const changed = recordOriginal({ ...rules, ...mutant.rules }, rules)
+  const { id, brokenRule } = mutant
+  return noteSelectedRules(recordPlantedBug(changed, { name: bug, id, brokenRule }))
 }
 
 /**
@@ -44,13 +53,13 @@ export function withBug<Rules extends object>(
  */
 export function createRuleSelector<Rules extends object>(
   rules: Rules,
-  bugs: Readonly<Record<string, Partial<Mutant<NoInfer<Rules>>>>>,
+  bugs: Readonly<Record<string, BugEntry<NoInfer<Rules>>>>,
   option?: string,
 ): (bug: string | undefined) => Rules {
   const variants = new Map<string, Rules>()
   return (bug) => {
     if (bug === undefined) return rules
-    return getOrCreate(variants, bug, () => withBug(rules, bugs, bug, option))
+    return noteSelectedRules(getOrCreate(variants, bug, () => withBug(rules, bugs, bug, option)))
   }
 }
 

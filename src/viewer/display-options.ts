@@ -1,4 +1,4 @@
-import { signal } from '@preact/signals'
+import { computed, signal } from '@preact/signals'
 import type { Recording } from '../explore/recording/recording.ts'
 import type { LaneArrangement } from './diagram/lanes.ts'
 
@@ -32,11 +32,18 @@ export function listPanels(
   return panels.filter((panel) => isFilled[panel])
 }
 
+/** The colour scheme that the user has chosen; `null` for that of the system. */
+export const scheme = signal<'light' | 'dark' | null>(null)
+
 /** The switches that decide which panels, lanes and messages are shown. */
 export class DisplayOptions {
   /** Whether the selected event's light cones (its causal past and future) are highlighted. */
   readonly showsCone = signal(false)
-  readonly showsLegend = signal(true)
+  /** Whether the user has opened or closed the legend; `null` before that. */
+  readonly legendChoice = signal<boolean | null>(null)
+  readonly showsLegend = computed(
+    () => this.legendChoice.value ?? (this.hasRoomForLegend && !this.isLarge.value),
+  )
   /** Whether the large font for projectors is on. */
   readonly isLarge = signal(false)
   readonly arrangement = signal<LaneArrangement>({ first: [], hidden: new Set() })
@@ -56,4 +63,13 @@ export class DisplayOptions {
    */
   readonly historySelection = signal({ property: 0, part: 0 })
   readonly helpIsOpen = signal(false)
+  /** The panels that have something to show. */
+  readonly panels: readonly Panel[]
+  private readonly hasRoomForLegend: boolean
+
+  constructor(panels: readonly Panel[], hasRoomForLegend: boolean) {
+    this.panels = panels
+    this.hasRoomForLegend = hasRoomForLegend
+    this.panel.value = panels[0]!
+  }
 }

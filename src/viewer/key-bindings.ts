@@ -1,6 +1,6 @@
 import { copyLink } from './clipboard.ts'
 import { hideLane, moveLane, shiftLane, showAllLanes } from './diagram/lane-actions.ts'
-import { panels, panelTitles } from './display-options.ts'
+import { type Panel, panels, panelTitles } from './display-options.ts'
 import { findImportantStep } from './model/summary-steps.ts'
 import { findNextStop, type StopKind } from './navigation.ts'
 import { openMenuAtCursor } from './panels/what-if-menu.tsx'
@@ -10,11 +10,27 @@ interface KeyBinding {
   /** Values of `KeyboardEvent.key`. */
   readonly keys: readonly string[]
   readonly description: string
+  /** The panel that it opens. A page without that panel lacks the key. */
+  readonly panel?: Panel
   run(viewer: Viewer): unknown
 }
 
 function bind(keys: string[], description: string, run: KeyBinding['run']): KeyBinding {
   return { keys, description, run }
+}
+
+/** Binds keys to a panel, and to an action in it. */
+function bindPanel(
+  keys: string[],
+  panel: Panel,
+  description: string,
+  action?: KeyBinding['run'],
+): KeyBinding {
+  const run = (viewer: Viewer) => {
+    viewer.display.panel.value = panel
+    action?.(viewer)
+  }
+  return { keys, description, panel, run }
 }
 
 const keyLabels: Readonly<Record<string, string>> = {
@@ -71,8 +87,16 @@ const goToFieldChange: Move = (viewer, direction) => {
 }
 
 const goToFailureStep: Move = (viewer, direction) => {
-  const stepIndex = viewer.currentStep.value ?? (direction > 0 ? -1 : viewer.steps.length)
-  viewer.showStep(stepIndex + direction)
+  const { steps, runs, currentStep, cursor } = viewer
+  // The original run has other events and times than the steps.
+  if (runs.baseline.value !== runs.explained) {
+    viewer.showStep(direction > 0 ? 0 : steps.length - 1)
+    return
+  }
+  viewer.showExplainedRun()
+  if (currentStep.value !== null) viewer.showStep(currentStep.value + direction)
+  else if (direction > 0) viewer.showStep(steps.findIndex(({ entry }) => entry > cursor.value))
+  else viewer.showStep(steps.findLastIndex(({ entry }) => entry < cursor.value))
 }
 
 /** Scrolls the diagram by a fraction of its visible width. */
@@ -92,19 +116,11 @@ const withCurrentLane =
     if (node !== undefined) action(viewer, node.id)
   }
 
-function selectSummaryStep({ selectedSummaryStep, summarySteps }: Viewer, index: number): void {
-  if (summarySteps[index] !== undefined) selectedSummaryStep.value = index
-}
-
-const goToSummaryStep: Move = (viewer, direction) => {
-  const index =
-    viewer.selectedSummaryStep.value ?? (direction > 0 ? -1 : viewer.summarySteps.length)
-  selectSummaryStep(viewer, index + direction)
-}
+const goToSummaryStep: Move = (viewer, direction) =>
+  viewer.selectSummaryStep(viewer.selectedSummaryStep.value + direction)
 
 const goToImportantStep: Move = (viewer, direction) =>
-  selectSummaryStep(
-    viewer,
+  viewer.selectSummaryStep(
     findImportantStep(viewer.summarySteps, viewer.selectedSummaryStep.value, direction),
   )
 
@@ -116,9 +132,9 @@ const summaryBindings: readonly KeyBinding[] = [
     goToSummaryStep,
   ),
   ...bindMoves('fault, named request or marked step', ['f'], ['F'], goToImportantStep),
-  bind(['Home'], 'the first step', (viewer) => selectSummaryStep(viewer, 0)),
+  bind(['Home'], 'the first step', (viewer) => viewer.selectSummaryStep(0)),
   bind(['End'], 'the last step', (viewer) =>
-    selectSummaryStep(viewer, viewer.summarySteps.length - 1),
+    viewer.selectSummaryStep(viewer.summarySteps.length - 1),
   ),
 ]
 
@@ -148,12 +164,12 @@ const traceBindings: readonly KeyBinding[] = [
     toggle(display.hidesOutside)
     if (display.hidesOutside.value) display.showsCone.value = true
   }),
-  bind(
+  bindPanel(
     ['d'],
+    'state',
     'compare states with this moment, and stop comparing',
-    ({ comparedTo, cursor, display }) => {
+    ({ comparedTo, cursor }) => {
       comparedTo.value = comparedTo.value === null ? cursor.value : null
-      display.panel.value = 'state'
     },
   ),
   bind(['+', '='], 'zoom in', (viewer) => viewer.viewport.zoomBy(2)),
@@ -178,20 +194,20 @@ const traceBindings: readonly KeyBinding[] = [
   ),
   bind(['i'], 'hide its lane', withCurrentLane(hideLane)),
   bind(['I'], 'show all lanes', showAllLanes),
-  bind(['k'], 'show the legend', (viewer) => toggle(viewer.display.showsLegend)),
+  bind(['k'], 'show the legend', ({ display }) => {
+    display.legendChoice.value = !display.showsLegend.value
+  }),
   bind(['a'], 'all messages, or only those of the steps', (viewer) => viewer.toggleFocus()),
   bind(['o'], 'time to scale, or event by event', (viewer) => viewer.viewport.switchAxis()),
   ...panels.map((panel, index) =>
-    bind([String(index + 1)], `the panel “${panelTitles[panel]}”`, (viewer) => {
-      viewer.display.panel.value = panel
-    }),
+    bindPanel([String(index + 1)], panel, `the panel “${panelTitles[panel]}”`),
   ),
   bind(['Enter', 'e'], 'what else could have happened at the chosen event', openMenuAtCursor),
-  bind(
+  bindPanel(
     ['/'],
+    'events',
     'search the events; Enter or ↓ goes to the next match, Shift+Enter or ↑ to the previous one',
     (viewer) => {
-      viewer.display.panel.value = 'events'
       viewer.isSearching.value = true
     },
   ),
@@ -208,23 +224,41 @@ const commonBindings: readonly KeyBinding[] = [
 ]
 
 /** Returns the keyboard shortcuts of the current screen, as listed by `?`. */
-export function listKeyBindings({ showsSummary }: Viewer): KeyBinding[] {
-  return [...(showsSummary.value ? summaryBindings : traceBindings), ...commonBindings]
+export function listKeyBindings({ showsSummary, display }: Viewer): KeyBinding[] {
+  return [...(showsSummary.value ? summaryBindings : traceBindings), ...commonBindings].filter(
+    ({ panel }) => panel === undefined || display.panels.includes(panel),
+  )
 }
 
-/** Installs the shortcuts globally, except for keys that the focused element handles itself. */
+/** The controls that a click operates, and that therefore need no key after it. */
+const clickedControls = 'button, summary, a, [type="checkbox"], [type="radio"]'
+
+/**
+ * Installs the shortcuts globally, except for keys that the focused element handles itself. A control
+ * that has the focus only because it was clicked leaves all keys to the shortcuts.
+ */
 export function listenToKeys(viewer: Viewer): () => void {
+  let clicked: Element | null = null
+  const onPointerDown = ({ target }: PointerEvent) => {
+    const element = target as Element
+    clicked = (element.closest('label')?.control ?? element).closest(clickedControls)
+  }
   const onKey = (event: KeyboardEvent) => {
+    if (event.key === 'Tab') clicked = null
     if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return
     if (viewer.display.helpIsOpen.value && event.key !== '?') return
-    if (handlesKeyItself(event.target, event.key)) return
+    if (event.target !== clicked && handlesKeyItself(event.target, event.key)) return
     const binding = listKeyBindings(viewer).find(({ keys }) => keys.includes(event.key))
     if (!binding) return
     event.preventDefault()
     binding.run(viewer)
   }
+  addEventListener('pointerdown', onPointerDown)
   addEventListener('keydown', onKey)
-  return () => removeEventListener('keydown', onKey)
+  return () => {
+    removeEventListener('pointerdown', onPointerDown)
+    removeEventListener('keydown', onKey)
+  }
 }
 
 export function handlesKeyItself(target: EventTarget | null, key: string): boolean {
@@ -232,6 +266,8 @@ export function handlesKeyItself(target: EventTarget | null, key: string): boole
   if (target instanceof HTMLInputElement && target.type === 'range')
     return key.startsWith('Arrow') || key === 'Home' || key === 'End'
   if (target instanceof HTMLInputElement && target.type === 'checkbox') return key === ' '
+  if (target instanceof HTMLInputElement && target.type === 'radio')
+    return key === ' ' || key.startsWith('Arrow')
   if (target.matches('input, select, textarea')) return true
   if (target.matches('button, summary, a')) return key === ' ' || key === 'Enter'
   return false

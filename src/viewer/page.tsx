@@ -55,7 +55,8 @@ export function Page({
 function TraceScreen({ viewer }: { viewer: Viewer }) {
   const { steps, currentStep, summarySteps, summaryIndexes, runs } = viewer
   const index = currentStep.value ?? -1
-  const inSummary = summarySteps[summaryIndexes.value.get(index) ?? -1]
+  const summaryIndex = viewer.summaryStepAtCursor.value ?? summaryIndexes.value.get(index) ?? -1
+  const inSummary = summarySteps[summaryIndex]
   const locations = [inSummary ?? [], steps[index] ?? []].flat().flatMap(listStepLocations)
   return (
     <>
@@ -66,8 +67,12 @@ function TraceScreen({ viewer }: { viewer: Viewer }) {
           <Diagram />
           <PlaybackControls />
           {/* The lanes of a branch take the room of the source. */}
-          {runs.branchRun.value === null && index >= 0 && (
-            <SourcePane key={index} locations={locations} />
+          {runs.branchRun.value === null && Math.max(index, summaryIndex) >= 0 && (
+            <SourcePane
+              key={`${index} ${summaryIndex}`}
+              locations={locations}
+              summaryIndex={summaryIndex}
+            />
           )}
         </div>
         <SidePanel />

@@ -1,15 +1,12 @@
 import { computed, signal } from '@preact/signals'
-import type { LiveScenario } from '../explore/recording/live-scenario.ts'
-import type { Recording } from '../explore/recording/recording.ts'
 import type { ReportOrigin } from '../explore/recording/report-origin.ts'
 import type { NodeSnapshot } from '../explore/recording/rewinder.ts'
 import { groupBy } from '../simulator/data/collections.ts'
 import { serialize } from '../simulator/data/serialize.ts'
-import type { Plan } from '../simulator/simulation/scenario/plan.ts'
 import type { EmbeddedData } from './embedded-data.ts'
 import { markStepEntries } from './model/failure-focus.ts'
 import { createShownRun, type ShownRun } from './model/shown-run.ts'
-import { applyChanges, type Change, selectBasePlan } from './model/what-if/changes.ts'
+import { applyChanges, type Change, undoChange } from './model/what-if/changes.ts'
 import { findDivergence } from './model/what-if/divergence.ts'
 
 /** The run with the what-if changes applied, or the error that prevented it. */
@@ -18,25 +15,19 @@ type Branch = { readonly run: ShownRun } | { readonly problem: string }
 /** Size of the LRU cache of branches. */
 const maxCachedBranches = 4
 
-/**
- * The recorded runs, the what-if branch made from one of them, and which is shown. A leading change
- * of type `shrunk` selects the shrunk run as the baseline.
- */
+/** The recorded runs, the what-if branch made from one of them, and which is shown. */
 export class RunSelection {
-  private readonly recording: Recording
-  private readonly live: LiveScenario | null
   private readonly origin: ReportOrigin
   private readonly branches = new Map<string, Branch>()
+  /** Whether the baseline is the shrunk run, if there is one, instead of the original. */
+  readonly prefersShrunk = signal(false)
   /** The what-if changes that define the branch. */
   readonly changes = signal<readonly Change[]>([])
   readonly showsBranch = signal(false)
   /** `null` if there are no what-if changes. */
   readonly branch = computed(() => this.getBranch(this.changes.value))
-  /**
-   * The run that the branch is compared with: the original, or the shrunk run if the changes apply
-   * to that.
-   */
-  readonly baseline = computed(() => this.getBaseline(this.changes.value))
+  /** The run that the changes apply to, and that the branch is compared with. */
+  readonly baseline = computed(() => (this.prefersShrunk.value && this.shrunk) || this.original)
   /** The run of the branch, if there is a branch and it could be run. */
   readonly branchRun = computed(() => {
     const { value } = this.branch
@@ -76,8 +67,6 @@ export class RunSelection {
   readonly explained: ShownRun | null
 
   constructor({ recording, shrunk: shrunkRecording, live, origin }: EmbeddedData) {
-    this.recording = recording
-    this.live = live
     this.origin = origin
     const cited = origin.told?.overview.citedOperations
     this.original = createShownRun('original', recording, live, shrunkRecording ? [] : cited)
@@ -100,41 +89,33 @@ export class RunSelection {
     return this.run.value.rewinder?.getSnapshots(step) ?? null
   }
 
-  /** The plan (the inputs of a run) that the changes' fault indices refer to. */
-  get basePlan(): Plan {
-    return this.live === null
-      ? this.recording.plan
-      : selectBasePlan(
-          this.recording.plan,
-          this.changes.value,
-          this.live,
-          this.origin.told?.plan ?? null,
-        )
-  }
-
-  private getBaseline([first]: readonly Change[]): ShownRun {
-    return (first?.type === 'shrunk' && this.shrunk) || this.original
+  /** Returns the changes that remain if the one at this index is undone. */
+  listChangesWithout(index: number): Change[] {
+    return undoChange(this.changes.value, index, (changes) => {
+      const branch = this.getBranch(changes)
+      return branch !== null && 'run' in branch ? branch.run.recording : undefined
+    })
   }
 
   private getBranch(changes: readonly Change[]): Branch | null {
-    const { live } = this.getBaseline(changes)
-    if (changes.every(({ type }) => type === 'shrunk') || live === null) return null
-    const key = serialize(changes)
-    const cached = this.branches.get(key) ?? this.createBranch(changes, live)
+    const baseline = this.baseline.value
+    if (changes.length === 0 || baseline.live === null) return null
+    const key = serialize([baseline.name, changes])
+    const cached = this.branches.get(key) ?? createBranch(baseline, changes)
     this.branches.delete(key)
     this.branches.set(key, cached)
     if (this.branches.size > maxCachedBranches)
       this.branches.delete(this.branches.keys().next().value!)
     return cached
   }
+}
 
-  private createBranch(changes: readonly Change[], live: LiveScenario): Branch {
-    try {
-      const plan = applyChanges(this.recording.plan, changes, live, this.origin.told?.plan ?? null)
-      return { run: createShownRun('branch', live.record(plan), live) }
-    } catch (error) {
-      if (error instanceof Error) return { problem: error.message }
-      throw error
-    }
+function createBranch({ recording, live }: ShownRun, changes: readonly Change[]): Branch {
+  try {
+    const plan = applyChanges(recording.plan, changes, live!)
+    return { run: createShownRun('branch', live!.record(plan), live) }
+  } catch (error) {
+    if (error instanceof Error) return { problem: error.message }
+    throw error
   }
 }

@@ -5,16 +5,21 @@ import type { NodeSnapshot } from '../explore/recording/rewinder.ts'
 import type { Micros } from '../simulator/kernel/time.ts'
 import { Colouring, whenIdle } from './colouring.ts'
 import { getMenuAnchor, type MenuAnchor } from './controls/menu-anchor.ts'
-import { DisplayOptions, listPanels, type Panel } from './display-options.ts'
+import { DisplayOptions, listPanels } from './display-options.ts'
 import type { EmbeddedData } from './embedded-data.ts'
 import { Forecaster } from './forecast/forecaster.ts'
 import { computeCone } from './model/cone.ts'
 import { findFailureStep } from './model/failure-focus.ts'
 import { searchEntries } from './model/search.ts'
 import type { ShownRun } from './model/shown-run.ts'
-import { findOpeningStep, findTraceStep, matchSummarySteps } from './model/summary-steps.ts'
+import {
+  findOpeningStep,
+  findSummaryStep,
+  findTraceStep,
+  matchSummarySteps,
+} from './model/summary-steps.ts'
 import type { MenuTarget } from './model/what-if/change-options.ts'
-import type { Change } from './model/what-if/changes.ts'
+import { appendChange, type Change } from './model/what-if/changes.ts'
 import { findViolationEntry } from './model/what-if/failure-probability.ts'
 import { RunSelection } from './run-selection.ts'
 import { Viewport } from './viewport.ts'
@@ -35,8 +40,8 @@ export class Viewer {
   readonly runs: RunSelection
   /** The run that is shown; short for `runs.run`. */
   readonly run: ReadonlySignal<ShownRun>
-  readonly display = new DisplayOptions()
-  /** The selected entry. */
+  readonly display: DisplayOptions
+  /** The selected entry. The selected steps of both screens are derived from it. */
   readonly cursor = signal(0)
   /** The displayed time; between events during playback. */
   readonly playhead = signal<Micros>(0)
@@ -48,7 +53,7 @@ export class Viewer {
   readonly matches = computed(() =>
     this.query.value.trim() === ''
       ? null
-      : searchEntries(this.run.value.timeline, this.query.value),
+      : searchEntries(this.run.value.timeline, this.query.value, this.listStepTexts()),
   )
   /** The target and position of the open what-if menu. */
   readonly menuAnchor = signal<(MenuAnchor & { readonly target: MenuTarget }) | null>(null)
@@ -92,17 +97,31 @@ export class Viewer {
   readonly steps: readonly FailureStep[]
   /** The steps of the failure's summary. Only these have numbers, which are their positions. */
   readonly summarySteps: readonly SummaryStep[]
-  /** The index of the summary's step whose details are shown. */
-  readonly selectedSummaryStep = signal<number | null>(null)
+  /** Decides between several steps of the summary that have the same entry. */
+  private readonly preferredSummaryStep = signal<number | null>(null)
+  /** The index of the summary's step whose entry is selected, if any. */
+  readonly summaryStepAtCursor = computed(() => {
+    const { summarySteps, cursor, preferredSummaryStep } = this
+    const index = findSummaryStep(summarySteps, cursor.value, preferredSummaryStep.value)
+    return index < 0 || !this.showsExplainedRun.value ? null : index
+  })
+  /** The index of the summary's step whose details are shown: the one at or before the cursor. */
+  readonly selectedSummaryStep = computed(
+    (): number =>
+      this.summaryStepAtCursor.value ??
+      this.summaryIndexes.value.get(this.currentStep.value ?? -1) ??
+      Math.max(
+        0,
+        this.summarySteps.findLastIndex(({ event }) => event <= this.cursor.value),
+      ),
+  )
   /** Maps indexes in `steps` to those in `summarySteps`. */
   readonly summaryIndexes = computed(() =>
-    matchSummarySteps(this.steps, this.summarySteps, this.selectedSummaryStep.value),
+    matchSummarySteps(this.steps, this.summarySteps, this.summaryStepAtCursor.value),
   )
   readonly hasSummary: boolean
-  /** Whether the failure's summary is shown instead of the trace. */
+  /** Whether the failure's summary is shown instead of the trace. It shows the explained run. */
   readonly showsSummary = signal(false)
-  /** The panels that have something to show. */
-  readonly panels: readonly Panel[]
 
   constructor(embedded: EmbeddedData) {
     this.embedded = embedded
@@ -122,16 +141,16 @@ export class Viewer {
     this.steps = embedded.origin.told?.steps ?? []
     this.summarySteps = embedded.origin.told?.overview.steps ?? []
     this.hasSummary = this.summarySteps.length > 0
-    if (this.hasSummary)
-      this.selectedSummaryStep.value = findOpeningStep(embedded.origin.told!.overview)
     const hasRecordedStates = Boolean(this.runs.explained?.nodesWithFields.size)
-    this.panels = listPanels(
-      embedded.live !== null,
-      hasRecordedStates,
-      this.runs.original.recording,
+    // The diagram needs the room on small screens, and beside the failure's steps or charts.
+    const isCrowded = this.steps.length > 0 || embedded.recording.charts !== undefined
+    this.display = new DisplayOptions(
+      listPanels(embedded.live !== null, hasRecordedStates, embedded.recording),
+      !isCrowded && matchMedia('(min-width: 700px) and (min-height: 800px)').matches,
     )
-    this.display.panel.value = this.panels[0]!
-    this.showSummary()
+    this.showFailure()
+    if (this.hasSummary) this.selectSummaryStep(findOpeningStep(embedded.origin.told!.overview))
+    this.showsSummary.value = this.hasSummary
     effect(() => {
       if (!this.isPlaying.value)
         this.playhead.value = run.value.timeline.times[this.cursor.value] ?? 0
@@ -171,11 +190,13 @@ export class Viewer {
     if (wrapped !== undefined) this.select(wrapped)
   }
 
-  /** Shows the summary of the failure or, without one, its trace. */
+  /** Shows the summary of the failure, if there is one. */
   showSummary(): void {
+    if (!this.hasSummary) return
     batch(() => {
-      this.showFailure()
-      this.showsSummary.value = this.hasSummary
+      this.showExplainedRun()
+      this.isPlaying.value = false
+      this.showsSummary.value = true
     })
   }
 
@@ -184,6 +205,24 @@ export class Viewer {
       this.showsSummary.value = false
       this.select(entry)
     })
+  }
+
+  /** Selects a step of the summary by its index, if there is one. */
+  selectSummaryStep(index: number): void {
+    const step = this.summarySteps[index]
+    if (step === undefined) return
+    batch(() => {
+      this.showExplainedRun()
+      this.preferredSummaryStep.value = index
+      this.select(step.event)
+    })
+  }
+
+  /** Shows the run that the steps describe. A branch of it stays. */
+  showExplainedRun(): void {
+    if (this.showsExplainedRun.value) return
+    if (this.runs.baseline.value === this.runs.explained) this.switchRun(false)
+    else this.showFailure()
   }
 
   /** Shows the interval of the explained run in which the failure arises. */
@@ -195,8 +234,7 @@ export class Viewer {
     }
     batch(() => {
       // The explained run must be shown alone, without a branch beside it.
-      if (this.runs.stepEntries.value === null)
-        this.setChanges(this.runs.shrunk === null ? [] : [{ type: 'shrunk' }], true)
+      this.setChanges([], false, true)
       this.viewport.axisKind.value = 'focus'
       this.select(findFailureStep(this.steps, explained).entry)
       this.viewport.showEntries(this.runs.stepEntries.value!.indexOf(1), this.steps.at(-1)!.entry)
@@ -208,7 +246,7 @@ export class Viewer {
     const { timeline, recording } = this.runs.original
     const violation = findViolationEntry(this.runs.original)
     batch(() => {
-      this.setChanges([], false)
+      this.setChanges([], false, false)
       // In a short run, a time scale would be mostly empty.
       this.viewport.axisKind.value = recording.steps.length <= maxOrderAxisSteps ? 'order' : 'time'
       this.select(Math.max(0, violation))
@@ -224,7 +262,7 @@ export class Viewer {
     const step = this.steps[index]
     if (step === undefined) return
     batch(() => {
-      if (!this.showsExplainedRun.value) this.showFailure()
+      this.showExplainedRun()
       this.select(step.entry)
       const { from, to } = this.viewport.view.value
       const isCrowded = this.viewport.axis.value.countBetween(from, to) > maxLegibleEvents
@@ -238,19 +276,46 @@ export class Viewer {
     this.viewport.switchAxis(this.viewport.focus.value === null ? 'focus' : 'order')
   }
 
-  /** Adds a change and shows what follows the current time in the resulting branch. */
+  /**
+   * Adds a change, and shows the resulting branch from the current time to that of the baseline's
+   * violation or, if that is far away, what follows the current time.
+   */
   addChange(newChange: Change): void {
+    const { runs, viewport, cursor } = this
     batch(() => {
-      this.setChanges([...this.runs.changes.value, newChange], true)
-      this.viewport.showAround(this.cursor.value, stepContextEvents, 0.25)
+      this.setChanges(appendChange(runs.changes.value, newChange), true)
+      const [violation] = runs.baseline.value.recording.violations
+      const { timeline } = this.run.value
+      const last = timeline.lastAt(violation?.at ?? 0)
+      const first = Math.max(0, Math.min(cursor.value, last - stepContextEvents / 2))
+      if (violation && cursor.value <= last && last - first <= maxLegibleEvents)
+        viewport.showTimes(timeline.times[first]!, violation.at)
+      else viewport.showAround(cursor.value, stepContextEvents, 0.25)
     })
   }
 
-  /** Replaces the changes and shows either the branch or the baseline. */
-  setChanges(changes: readonly Change[], showsBranch: boolean): void {
+  /** Undoes the change at an index. */
+  undoChange(index: number): void {
+    const { runs } = this
+    const remaining = runs.listChangesWithout(index)
+    if (remaining.length < runs.changes.value.length - 1)
+      this.notice.value = { text: 'The changes of messages that are now not sent are undone too.' }
+    this.setChanges(remaining, runs.showsBranch.value)
+  }
+
+  /**
+   * Replaces the changes and shows either the branch or the baseline.
+   * @param prefersShrunk Whether the baseline is the shrunk run. By default, it stays the same.
+   */
+  setChanges(
+    changes: readonly Change[],
+    showsBranch: boolean,
+    prefersShrunk = this.runs.prefersShrunk.value,
+  ): void {
     const time = this.playhead.value
     batch(() => {
       this.viewport.keepTimes(() => {
+        this.runs.prefersShrunk.value = prefersShrunk
         this.runs.changes.value = changes
         this.runs.showsBranch.value = showsBranch && changes.length > 0
       })
@@ -272,5 +337,11 @@ export class Viewer {
 
   goToTime(time: Micros): void {
     this.select(this.run.value.timeline.lastAt(time))
+  }
+
+  /** The texts of both lists of steps, by their entries, if they describe the run that is shown. */
+  private listStepTexts(): { readonly entry: number; readonly text: string }[] {
+    if (!this.showsExplainedRun.value) return []
+    return [...this.steps, ...this.summarySteps.map(({ event, text }) => ({ entry: event, text }))]
   }
 }

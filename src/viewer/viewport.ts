@@ -1,4 +1,5 @@
 import { batch, computed, type ReadonlySignal, signal } from '@preact/signals'
+import type { Micros } from '../simulator/kernel/time.ts'
 import { Axis, type AxisKind } from './model/axis.ts'
 import type { RunSelection } from './run-selection.ts'
 
@@ -73,6 +74,13 @@ export class Viewport {
     const to = this.axis.value.entryPosition(last)
     const margin = (to - from) * 0.06
     this.setView(from - margin, to + margin)
+  }
+
+  /** Zooms to an interval of time, in µs, with room for the labels of its last events. */
+  showTimes(first: Micros, last: Micros): void {
+    const from = this.axis.value.timePosition(first)
+    const to = this.axis.value.timePosition(last)
+    this.setView(from - (to - from) * 0.06, to + (to - from) * 0.35)
   }
 
   zoomBy(factor: number): void {

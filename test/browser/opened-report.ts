@@ -14,6 +14,9 @@ export interface OpenedReport {
   readonly out: string
 }
 
+/** The window of a browser on a small laptop. */
+export const lowScreen = { width: 1366, height: 650 }
+
 /**
  * Runs the command to write a report, and opens its trace, or else the view of `hash`.
  * @throws Error if no report was written.
@@ -45,11 +48,11 @@ export async function openReport(
   return { page, problems, out }
 }
 
-/** Reports already written, by command arguments. */
+/** Reports already written, by folder and command arguments. */
 const reportCache = new Map<string, { readonly file: string; readonly out: string }>()
 
 async function writeReport(command: BuiltCommand, args: readonly string[]) {
-  const key = args.join(' ')
+  const key = [command.folder, ...args].join(' ')
   const cached = reportCache.get(key)
   if (cached) return cached
   const file = `report-${reportCache.size + 1}.html`

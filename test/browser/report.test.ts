@@ -6,7 +6,7 @@ import { liveScenario } from '../../src/explore/recording/live-scenario.ts'
 import { formatTime } from '../../src/simulator/kernel/time.ts'
 import { planOf } from '../../src/simulator/simulation/scenario/plan.ts'
 import { simulate } from '../../src/simulator/simulation/simulate.ts'
-import { applyChanges } from '../../src/viewer/model/what-if/changes.ts'
+import { applyChanges, type Change } from '../../src/viewer/model/what-if/changes.ts'
 import { parseUrlState } from '../../src/viewer/url-state.ts'
 import { BuiltCommand } from '../cli/built-command.ts'
 import { findSeriousIssues } from './accessibility.ts'
@@ -226,7 +226,7 @@ test('a what-if branch has the same hash as in Node.js, and its URL restores it'
   const address = parseUrlState(new URL(page.url()).hash)
   const { default: scenario } = await import(resolve(`scenarios/${name}.ts`))
   const live = liveScenario(scenario, null)
-  const plan = applyChanges(planOf(scenario, 1), address.changes!, live)
+  const plan = applyChanges(planOf(scenario, 1), address.changes as Change[], live)
   expect(plan.faults.length + plan.pins!.length).toBe(planOf(scenario, 1).faults.length + 2)
   expect(simulate(scenario, { plan }).hash).toBe(hash)
 
@@ -238,7 +238,7 @@ test('a what-if branch has the same hash as in Node.js, and its URL restores it'
     event,
   )
 
-  await page.getByRole('button', { name: 'Back to the original' }).click()
+  await page.getByRole('button', { name: 'Back to the original run' }).click()
   expect(await page.locator('header code').textContent()).toBe(original)
   expect(await page.locator('[data-run]').count()).toBe(1)
   expect(problems).toEqual([])
@@ -267,7 +267,7 @@ test("clicking the diagram offers what-if changes, and the branch's differences 
   expect(await banner.textContent()).toContain(`${candidate} → ${voter} requestVote is lost`)
   await page.waitForURL(/pin/)
   const { changes } = parseUrlState(new URL(page.url()).hash)
-  const plan = applyChanges(planOf(scenario, 1), changes!, liveScenario(scenario, null))
+  const plan = applyChanges(planOf(scenario, 1), changes as Change[], liveScenario(scenario, null))
   const [violation] = simulate(scenario, { plan }).violations
   expect(await banner.textContent()).toContain(violation ? formatTime(violation.at) : 'Nothing')
   await page.getByRole('button', { name: 'Undo' }).click()
@@ -550,7 +550,7 @@ test("the demo's marked step keeps its number, and a branch has one verdict and 
   const inTrace = page.locator('.steps [aria-current] .number, .step-markers .current')
   expect(await inTrace.allTextContents()).toEqual([number, number])
   await page.getByRole('tab', { name: 'What if' }).click()
-  await page.getByRole('button', { name: 'without' }).click()
+  await page.getByRole('button', { name: 'without' }).first().click()
   await page.getByRole('region', { name: 'What-if branch' }).waitFor()
   expect(await page.locator('.headline').count()).toBe(0)
   expect(await page.locator('.steps h2').textContent()).toBe('Steps without your changes')

@@ -9,7 +9,18 @@ import {
 } from '../../src/viewer/url-state.ts'
 
 const defaults: UrlState = {
+  isSummary: false,
   event: null,
+  step: null,
+  hidesOutside: false,
+  isShrunk: false,
+  hiddenTypes: [],
+  comparedTo: null,
+  field: null,
+  history: [0, 0],
+  legend: null,
+  speed: 1,
+  scheme: null,
   panel: null,
   axis: 'time',
   view: null,
@@ -26,7 +37,7 @@ const format = (state: Partial<UrlState>) => formatUrlState({ ...defaults, ...st
 
 const change: fc.Arbitrary<Change> = fc.oneof(
   fc.record({ type: fc.constant('seed' as const), seed: fc.string({ minLength: 1 }) }),
-  fc.record({ type: fc.constant('without' as const), fault: fc.nat(50) }),
+  fc.nat(50).map((entry): Change => ({ type: 'remove', kind: 'condition', entry })),
   fc
     .nat()
     .map((at): Change => ({ type: 'inject', timed: { at, fault: { type: 'crash', node: 'n1' } } })),
@@ -40,10 +51,21 @@ const change: fc.Arbitrary<Change> = fc.oneof(
 it("round-trips the viewer's state", () => {
   const address: fc.Arbitrary<Partial<UrlState>> = fc.record(
     {
+      isSummary: fc.constant(true),
       event: fc.nat(),
+      step: fc.nat(),
+      hidesOutside: fc.constant(true),
+      isShrunk: fc.constant(true),
+      hiddenTypes: fc.array(fc.string(), { maxLength: 3 }),
+      comparedTo: fc.nat(),
+      field: fc.record({ node: fc.nat(), path: fc.array(fc.string(), { maxLength: 3 }) }),
+      history: fc.tuple(fc.nat(), fc.nat()),
+      legend: fc.boolean(),
+      speed: fc.constant(0.5),
+      scheme: fc.constant('dark' as const),
       panel: fc.constantFrom('state', 'events'),
       axis: fc.constant('order' as const),
-      view: fc.nat(1_000_000).map((from) => [from, from + 10] as const),
+      view: fc.nat(1_000_000).map((from) => [from - 0.125, from + 10.5] as const),
       cone: fc.constant(true),
       find: fc.string({ minLength: 1 }),
       lanes: fc.array(fc.string(), { minLength: 1, maxLength: 3 }),
@@ -70,9 +92,16 @@ it('treats another event, panel, run or change as a new location, but not anothe
     { event: 8 },
     { event: 7, panel: 'why' },
     { event: 7, run: 'branch' as const },
-    { event: 7, changes: [{ type: 'shrunk' as const }] },
+    { event: 7, isShrunk: true },
+    { event: 7, isSummary: true },
   ])
     expect(isSameLocation(here, format(other))).toBe(false)
+})
+
+it('reads the shrunk run and a removed fault from a link of 0.10.0', () => {
+  const hash = '#event=3&run=branch&change={"type":"shrunk"}&change={"type":"without","fault":1}'
+  const changes = [{ type: 'without', fault: 1 }]
+  expect(parseUrlState(hash)).toMatchObject({ isShrunk: true, changes, run: 'branch' })
 })
 
 it('ignores invalid parameters', () => {

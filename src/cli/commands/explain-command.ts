@@ -76,7 +76,8 @@ export async function explainCommand(
   muteBreakpoints()
   requireReportName(options.report)
   const exportTo = parseExportTarget(options)
-  const { scenario, file, seed, failure: given, stall } = await selectRun(name, args, options)
+  const selected = await selectRun(name, args, options)
+  const { scenario, file, seed, failure: given, planned, stall } = selected
   const failure = given && isToken(name) ? expandToken(scenario, given) : given
   const interrupt = new AbortController()
   process.once('SIGINT', () => interrupt.abort())
@@ -86,6 +87,7 @@ export async function explainCommand(
     file,
     seed,
     failure,
+    planned,
     property: options.property ?? null,
     also: parseSeedList(options.also),
     alone: options.alone,
@@ -115,7 +117,7 @@ export async function explainCommand(
     if (failure === null)
       console.log(
         [
-          `${formatRunSubject(String(seed))} of ${file.name} violates nothing.`,
+          `${planned ? 'The plan' : formatRunSubject(String(seed))} of ${file.name} violates nothing.`,
           ...describeShrunkSeed(seed),
         ].join('\n'),
       )
@@ -164,7 +166,8 @@ export async function explainCommand(
   if (corpus === false) printReplayCommand()
   else {
     const original =
-      failure ?? createFailureRecord(scenario, planOf(scenario, seed!), property, origin)
+      failure ??
+      createFailureRecord(scenario, planned?.plan ?? planOf(scenario, seed!), property, origin)
     const shrunk = {
       ...addSchedule(scenario, record),
       // A failure that is shrunk once more keeps its first original.

@@ -8,6 +8,7 @@ import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { decideRun } from '../../explore/verdict.ts'
 import { muteBreakpoints } from '../../runner/debugger/muting.ts'
 import { formatExportMessage } from '../../runner/reports/run-export.ts'
+import type { RenderTask } from '../../runner/reports/run-page.ts'
 import { runWithFreshState } from '../../runner/threads/thread-task.ts'
 import type {
   NodeSnapshot,
@@ -157,14 +158,21 @@ async function replay(
   const violated = run.violations[0]?.property
   if (violated !== undefined && until === null) {
     const explainArgs =
-      seed === null ? [name] : [...getSeedArgs(file, seed), '--property', violated]
+      seed === null ? [name, ...args] : [...getSeedArgs(file, seed), '--property', violated]
     console.log(`\nTo explain it:\n  ${formatCommand('explain', ...explainArgs)}`)
   }
   if (exportTo !== null) console.log(`\n${formatExportMessage('the run', run, exportTo)}`)
   // A guided failure may have run past the end of its plan.
   const hasOtherEnd = until !== null || run.endedAt > (failure?.plan.until ?? Infinity)
-  if (report !== undefined)
-    await writeReplayReport(target, name, hasOtherEnd ? { until: run.endedAt } : {}, report)
+  if (report !== undefined) {
+    const words = seed === null ? [name, ...args] : getSeedArgs(file, seed)
+    const stop = options.until === undefined ? [] : ['--until', options.until]
+    const shown = {
+      commands: [formatCommand('replay', ...words, ...stop)],
+      verdict: run.verdict === 'passed' && verdict !== 'passed' ? 'undecided' : run.verdict,
+    } as const
+    await writeReplayReport(target, shown, hasOtherEnd ? { until: run.endedAt } : {}, report)
+  }
   if (failure && until === null && run.hash !== failure.hash) {
     console.log(
       `\nThis is not the run that was saved (hash ${failure.hash}, by lightcone ${failure.engine}): the code of ${file.name}, or of lightcone, has changed since.`,
@@ -210,7 +218,7 @@ async function expectPass(
 }
 
 async function executeReplay(
-  { file, seed, failure, stall }: ReplayTarget,
+  { file, seed, failure, planned, stall }: ReplayTarget,
   rest: Pick<ReplayTask, 'until' | 'exportTo' | 'transcript'>,
 ): Promise<ReplayResult> {
   const progressLine = new ProgressLine()
@@ -224,7 +232,7 @@ async function executeReplay(
   try {
     return await runWithFreshState<ReplayTask, ReplayMessage, ReplayResult>(
       'replay-worker',
-      { file, seed, failure, ...rest },
+      { file, seed, failure, planned, ...rest },
       { stall, onProgress },
     ).finally(() => progressLine.clear())
   } catch (error) {
@@ -239,17 +247,17 @@ async function executeReplay(
  * @param end the end time, if the run was stopped early
  */
 async function writeReplayReport(
-  { file, scenario, seed, failure, stall }: ReplayTarget,
-  name: string,
+  { file, scenario, seed, failure, planned, stall }: ReplayTarget,
+  shown: Pick<RenderTask, 'commands' | 'verdict'>,
   end: Pick<Plan, 'until'>,
   report: string,
 ): Promise<void> {
-  const plan = { ...(failure?.plan ?? planOf(scenario, seed!)), ...end }
+  const plan = { ...(failure?.plan ?? planned?.plan ?? planOf(scenario, seed!)), ...end }
   const task = {
     file,
     plan,
-    property: failure?.property ?? null,
-    commands: [formatCommand('replay', ...(seed === null ? [name] : getSeedArgs(file, seed)))],
+    property: failure?.property ?? planned?.property ?? null,
+    ...shown,
   }
   console.log(`\n${await writeReport(task, report, { scenario, stall })}`)
 }

@@ -56,10 +56,10 @@ function hasTime(text: string): boolean {
  * (`difference.divergence`).
  */
 export async function runWhatIf(
-  { file, seed, failure, stall }: ReplayTarget,
+  { file, seed, failure, planned, stall }: ReplayTarget,
   change: WhatIf,
 ): Promise<ExitCode> {
-  const task = { file, seed, failure, change }
+  const task = { file, seed, failure, planned, change }
   const result = await runWithFreshState<WhatIfTask, never, WhatIfResult>('what-if-worker', task, {
     stall,
   })

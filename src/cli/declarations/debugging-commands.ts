@@ -19,11 +19,11 @@ const STEP_OPTION = [
 export function addDebugCommands(program: Command): void {
   program
     .command('replay')
-    .description('replay a seed or a saved failure and print its events')
-    .argument('<scenario, token or file>', 'a scenario with --seed, or a saved failure')
+    .description('replay a seed, a saved failure or a plan, and print its events')
+    .argument('<scenario, token or file>', 'a scenario with --seed, a saved failure or a plan')
     .argument(
       '[scenarios...]',
-      'where to find the scenario of a saved failure (default: look it up by name)',
+      'where to find the scenario of a failure or plan (default: look it up by name)',
     )
     .option('--seed <seed>', 'the seed to replay')
     .option(...PARAM_OPTION)

@@ -3,8 +3,11 @@ import { extname } from 'node:path'
 import { readFailure } from '../../corpus/corpus.ts'
 import { formatTestCommand } from '../../corpus/inline-failure.ts'
 import { isFile } from '../../corpus/project.ts'
+import { readTextFile } from '../../corpus/text-file.ts'
 import { isToken, parseToken } from '../../corpus/token.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
+import { parsePlanFile, planTokenPrefix } from '../../explore/replay/plan-file.ts'
+import type { PlannedRun } from '../../explore/replay/replay.ts'
 import { namesSearch } from '../../explore/run-name.ts'
 import { findScenarioFiles } from '../../runner/loader/scenario-files.ts'
 import {
@@ -16,6 +19,7 @@ import { runInWorker } from '../../runner/threads/thread-task.ts'
 import type { SearchedFailureTask } from '../../runner/workers/searched-failure-worker.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { parseTime } from '../../simulator/kernel/time.ts'
+import { type Plan, validatePlan } from '../../simulator/simulation/scenario/plan.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { applyParamOptions } from './parameters.ts'
 import { warnOfAmbiguousName } from './scenario-arguments.ts'
@@ -43,12 +47,28 @@ function refuseInlineFailure(failure: FailureRecord, argument: string): FailureR
   )
 }
 
-/** The run to replay or explain: a scenario's seed, or a saved failure. */
+/**
+ * Parses an argument that is the token or the file of a plan; otherwise returns `null`.
+ * @throws UsageError if the token is damaged.
+ */
+function parseSharedPlan(argument: string): Plan | null {
+  if (!argument.startsWith(planTokenPrefix) || existsSync(argument))
+    return isFile(argument) ? parsePlanFile(readTextFile(argument)) : null
+  const json = Buffer.from(argument.slice(planTokenPrefix.length), 'base64url').toString()
+  const plan = parsePlanFile(json)
+  if (plan !== null) return plan
+  throw new UsageError(
+    `Expected a whole token (${planTokenPrefix}…), but it holds no plan; was it cut off when it was copied?`,
+  )
+}
+
+/** The run to replay or explain: a scenario's seed, a saved failure, or a plan. */
 export interface ReplayTarget extends LoadedScenario {
-  /** `null` for a saved failure. */
+  /** `null` for a saved failure or a plan. */
   readonly seed: string | null
   /** `null` for a seed, unless that is the label of a guided run. */
   readonly failure: FailureRecord | null
+  readonly planned?: PlannedRun
   /** Watchdog timeout for one handler, in ms. */
   readonly stall: number
 }
@@ -62,8 +82,8 @@ export interface RunSelectionOptions {
 }
 
 /**
- * Resolves the arguments to a run: a scenario and a seed, or a saved failure and optional paths to
- * its scenario.
+ * Resolves the arguments to a run: a scenario and a seed, or a saved failure or plan and optional
+ * paths to its scenario.
  * @throws UsageError if they select no run, or more than one.
  */
 export async function selectRun(
@@ -73,6 +93,8 @@ export async function selectRun(
 ): Promise<ReplayTarget> {
   const { seed, param = [] } = options
   const stall = parseTime(options.stall) / 1000
+  const plan = parseSharedPlan(name)
+  if (plan !== null) return { ...(await selectPlannedRun(plan, args, options)), stall }
   const failure = parseSavedFailure(name)
   if (failure === null) {
     const requiredSeed = requireSeed(seed)
@@ -97,7 +119,26 @@ export async function selectRun(
     throw new UsageError(
       'Expected a saved failure or --param, got both; a saved failure contains its parameters.',
     )
-  return { ...(await findFailureScenario(failure, args)), seed: null, failure, stall }
+  return { ...(await findScenario(failure.scenario, args)), seed: null, failure, stall }
+}
+
+async function selectPlannedRun(
+  { source, ...given }: Plan,
+  args: readonly string[],
+  { seed, param = [] }: RunSelectionOptions,
+): Promise<Omit<ReplayTarget, 'stall'>> {
+  if (seed !== undefined || param.length > 0)
+    throw new UsageError('Expected a plan without --seed and --param, because it contains both.')
+  const name = source?.scenario ?? (args.length === 1 ? args[0] : undefined)
+  if (typeof name !== 'string')
+    throw new UsageError(
+      'Expected one scenario after the plan, which names none, as in replay plan.json lock.ts.',
+    )
+  const loaded = await findScenario(name, source ? args : [])
+  validatePlan(loaded.scenario, given)
+  const { format: _, ...plan } = given
+  const planned = { plan, property: source?.property ?? null }
+  return { ...loaded, seed: null, failure: null, planned }
 }
 
 /**
@@ -125,13 +166,10 @@ export async function recordGuidedRun(
 }
 
 /**
- * Finds a failure's scenario among the given files and folders, or by its name if none are given.
+ * Finds a scenario among the given files and folders, or by its name if none are given.
  * @throws UsageError if it is not found.
  */
-async function findFailureScenario(
-  { scenario: name }: FailureRecord,
-  args: readonly string[],
-): Promise<LoadedScenario> {
+async function findScenario(name: string, args: readonly string[]): Promise<LoadedScenario> {
   if (args.length === 0) return loadSingleScenario(name)
   const files = findScenarioFiles(args)
   const file = files.length === 1 ? files[0] : files.find((other) => other.name === name)

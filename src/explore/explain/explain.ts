@@ -1,3 +1,7 @@
+import {
+  collectSelectedRules,
+  type PlantedBugNote,
+} from '../../simulator/node/variants/originals.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
@@ -5,6 +9,7 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { hasOwnMessage } from '../../simulator/trace/violation-text.ts'
 import { findBase } from '../departures/base.ts'
+import { listPlantedBugs } from '../departures/planted-bugs.ts'
 import { renderDiagram } from '../diagram/text.ts'
 import { describeFaultRate } from '../guided/fault-rate.ts'
 import { discardOutput } from '../output/capture.ts'
@@ -96,6 +101,8 @@ export interface Explanation {
   readonly brief: Brief
   /** @internal What handlers printed in steps that `overview` leaves out, under a heading. */
   readonly otherOutput?: readonly string[]
+  /** @internal The planted bugs of shipped protocols that the run has. */
+  readonly plantedBugs?: readonly PlantedBugNote[]
   /** What each database ran. Absent if no node is one. */
   readonly commands?: readonly CommandList[]
 }
@@ -183,17 +190,19 @@ function createExplanation(
   const { run } = shrunk
   const stop = stopAnalysis ?? (() => false)
   const stopTrials = stopAnalysis ?? options.stop ?? stop
-  const investigation = investigate(scenario, shrunk, {
-    sourceOf,
-    readLine,
-    vitals,
-    cache,
-    stop,
-    stopTrials,
-    stopSlicing: stopSlicing ?? stop,
-    findBase,
-    thrown,
-  })
+  const [investigation, selectedRules] = collectSelectedRules(() =>
+    investigate(scenario, shrunk, {
+      sourceOf,
+      readLine,
+      vitals,
+      cache,
+      stop,
+      stopTrials,
+      stopSlicing: stopSlicing ?? stop,
+      findBase,
+      thrown,
+    }),
+  )
   const { variant, checked, violation, annotated, analysis, facts, stack, sliceObstacle } =
     investigation
   const { historyEvidence } = facts
@@ -218,6 +227,8 @@ function createExplanation(
     : []
   const scriptLines = listScriptLines(variant, shrunk.plan)
   const commands = annotated.commandLogs.map((log) => listCommands(log, selection, analysis.calls))
+  const specs = [...nodes.map((id) => variant.nodes[id]!), ...Object.values(variant.versions)]
+  const plantedBugs = listPlantedBugs(specs, selectedRules)
   const explanation: Explanation = {
     violation,
     overview,
@@ -264,6 +275,7 @@ function createExplanation(
     omitted: run.trace!.events.length - causalTrace.length,
     diagram: renderDiagram(causalTrace, nodes),
     brief,
+    ...(plantedBugs.length > 0 && { plantedBugs }),
     ...(commands.length > 0 && { commands }),
   }
   return { explanation, rows: selection.rows }

@@ -25,6 +25,7 @@ export function toExplainedFailure(
     overview,
     commands = [],
     brief,
+    plantedBugs = [],
   }: Explanation,
   recording: Pick<Recording, 'plan' | 'violations'>,
 ): ExplainedFailure {
@@ -55,6 +56,7 @@ export function toExplainedFailure(
     overview,
     commands: commands.map(({ node, lines }) => ({ node, lines })),
     steps,
+    bugs: plantedBugs.map((bug) => ({ ...bug, source: null })),
     sources: {},
   }
 }

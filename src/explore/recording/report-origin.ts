@@ -1,4 +1,5 @@
 import type { Micros } from '../../simulator/kernel/time.ts'
+import type { PlantedBugNote } from '../../simulator/node/variants/originals.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { FailureSummary } from '../explain/summary/summary-text.ts'
 
@@ -50,7 +51,9 @@ export interface ExplainedFailure {
   /** All that each database ran. */
   readonly commands: readonly { readonly node: string; readonly lines: readonly string[] }[]
   readonly steps: readonly FailureStep[]
-  /** The code of the steps. */
+  /** The planted bugs of the run, each with the location of the line that plants it. */
+  readonly bugs: readonly (PlantedBugNote & { readonly source: string | null })[]
+  /** The code of the steps and the bugs. */
   readonly sources: SourceExcerpts
 }
 
@@ -60,8 +63,15 @@ export interface ReportOrigin {
   readonly engine: string
   /** The scenario's name, as `lightcone list` prints it. */
   readonly scenario: string
-  /** Commands that reproduce the run. */
+  /** Commands that reproduce the page's main recording. */
   readonly commands: readonly string[]
+  /** How to reproduce its other runs; absent if the command line cannot load the scenario. */
+  readonly replay?: {
+    /** The command that takes the plan of a branch, such as `npx lightcone replay`. */
+    readonly launcher: string
+    /** The whole command for the shrunk run, if that is not the main recording. */
+    readonly shrunk: string | null
+  }
   /** Why the report does not embed the scenario's code; `null` if it does. */
   readonly notLive: string | null
   /** The explained failure, if the run failed. */

@@ -1,6 +1,7 @@
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { didYouMean } from '../../simulator/kernel/nearest.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
@@ -104,6 +105,29 @@ export function restrictToFailure(
 ): Scenario {
   // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
   scenario = selectVariant(scenario, plan)
+  const restricted = restrictToKnownProperty(scenario, property, name)
+  // A liveness property is evaluated only at the scenario's own end time.
+  if (restricted.holds[0]?.type === 'eventually') return restricted
+  return { ...restricted, until: Math.min(plan.until ?? scenario.until, scenario.until) }
+}
+
+/** A plan that is given by itself, and the only property to check; `null` for all. */
+export interface PlannedRun {
+  readonly plan: Plan
+  readonly property: string | null
+}
+
+/**
+ * Restricts the scenario to the property of a planned run, if there is one.
+ * @throws UsageError if the scenario does not have that property.
+ */
+export function restrictToPlanned(scenario: Scenario, planned: PlannedRun | undefined): Scenario {
+  if (planned === undefined || planned.property === null) return scenario
+  const variant = selectVariant(scenario, planned.plan)
+  return restrictToKnownProperty(variant, planned.property, 'the scenario')
+}
+
+function restrictToKnownProperty(scenario: Scenario, property: string, name: string): Scenario {
   const properties = [...scenario.holds, ...scenario.violates]
   const found = properties.find((other) => other.name === property)
   if (found === undefined && property !== noCrash.name) {
@@ -112,8 +136,5 @@ export function restrictToFailure(
       `Expected ${name} to have the property '${property}' that the failure violates, among ${names.join(', ') || 'none'}.${didYouMean(property, names)}`,
     )
   }
-  const restricted = restrictToProperty(scenario, property)
-  // A liveness property is evaluated only at the scenario's own end time.
-  if (found?.type === 'eventually') return restricted
-  return { ...restricted, until: Math.min(plan.until ?? scenario.until, scenario.until) }
+  return restrictToProperty(scenario, property)
 }

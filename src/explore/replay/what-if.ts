@@ -21,10 +21,11 @@ export interface WhatIf {
 }
 
 /**
- * Returns the edited plan. Entry numbers refer to the original plan.
+ * Returns the edited plan, which runs to the scenario's end. Entry numbers refer to the original plan.
  * @throws UsageError if an entry is not in the plan, or a fault does not fit the scenario.
  */
 export function applyWhatIf(scenario: Scenario, plan: Plan, { without, inject }: WhatIf): Plan {
+  plan = removeEarlyEnd(scenario, plan)
   // Rebuild the scenario with the parameter values that the plan (the run's inputs) records.
   scenario = selectVariant(scenario, plan)
   const entries = listScriptEntries(plan)
@@ -75,6 +76,15 @@ export function applyWhatIf(scenario: Scenario, plan: Plan, { without, inject }:
     }),
     ...(network ? { network: { ...network, pins } } : plan.pins && { pins }),
   }
+}
+
+/**
+ * A plan may end at its violation, which a change may only postpone. A session of the playground
+ * that has outlasted its scenario keeps its end.
+ */
+export function removeEarlyEnd(scenario: Scenario, plan: Plan): Plan {
+  const { until = 0, ...whole } = plan
+  return until > selectVariant(scenario, whole).until ? plan : whole
 }
 
 function resolveEntryIndex(entries: ScriptEntries, kind: string, number: number): number {

@@ -1,5 +1,6 @@
 import { fromKeys, sumBy } from '../../simulator/data/collections.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
+import { findPlantedBug, recordPlantedBug } from '../../simulator/node/variants/originals.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { selectRules } from './bugs.ts'
 import type { Weights } from './rules.ts'
@@ -98,7 +99,10 @@ export function flexible(options: {
     'phase1',
     'phase2',
   ])(options, 'flexible()')
-  return { type: 'sizes', ...options }
+  const quorums = { type: 'sizes', ...options } as const
+  // This bug acts only when the quorums are validated, so no run would select it.
+  const bug = findPlantedBug(selectRules(options.bug))
+  return bug === undefined ? quorums : recordPlantedBug(quorums, bug)
 }
 
 /** Explicitly listed quorums. Any superset of a listed quorum is also a quorum. */

@@ -2,7 +2,7 @@ import { difference } from '../../problems/node-lists.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { getCached } from './bounded-cache.ts'
-import type { ConsistentHashingBug } from './bugs.ts'
+import { type ConsistentHashingBug, selectRules } from './bugs.ts'
 import { type PlacementMutant, placementBugs } from './placement/bugs.ts'
 import { hashRing } from './placement/hash-ring.ts'
 import { jump } from './placement/jump.ts'
@@ -128,6 +128,8 @@ export function getPartitioning(
   settings: PlacementSettings,
   members: readonly Member[],
 ): Partitioning {
+  // A faulty placement replaces no rule, but reports learn of a bug when it is selected.
+  selectRules(settings.bug ?? undefined)
   const cached = partitioningByMemberList.get(members)
   if (cached !== undefined && areSettingsEqual(cached.settings, settings)) return cached
   const { placement, virtualNodes, replicas, bug } = settings

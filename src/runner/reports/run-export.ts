@@ -28,7 +28,7 @@ export async function exportRun(
     file,
     seed,
     failure: null,
-    ...(guidedPlan && { explicitPlan: guidedPlan }),
+    ...(guidedPlan && { planned: { plan: guidedPlan, property: null } }),
     until: stopPoint,
     exportTo,
   }

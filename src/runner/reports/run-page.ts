@@ -1,6 +1,11 @@
+import { createFailureSource } from '../../corpus/host.ts'
+import { tokenLengthMax } from '../../corpus/replay-argument.ts'
+import { formatCommand } from '../../corpus/shell-command.ts'
+import { encodeTokenWithOriginal } from '../../corpus/token-original.ts'
 import { version } from '../../corpus/version.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { type Recording, recordRun } from '../../explore/recording/recording.ts'
+import { createRecordFromExplanation } from '../../explore/replay/create-failure-record.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
 import { createRunCharts } from '../../simulator/metrics/run-charts.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
@@ -24,6 +29,8 @@ export interface RenderTask {
   readonly explanation?: Explanation
   /** Shell commands that reproduce the run, to show in the report. */
   readonly commands: readonly string[]
+  /** The verdict that those commands give, if it is not that of the plan's run alone. */
+  readonly verdict?: Recording['verdict']
 }
 
 interface RenderOptions {
@@ -44,7 +51,8 @@ export async function runAndRenderReport(
 ): Promise<{ html: string; problem: string | null }> {
   const { file, plan, property, commands } = task
   const checkedScenario = property === null ? scenario : restrictToProperty(scenario, property)
-  const recording = recordWithCharts(checkedScenario, plan)
+  const recorded = recordWithCharts(checkedScenario, plan)
+  const recording = { ...recorded, verdict: task.verdict ?? recorded.verdict }
   const { code, problem } = await bundleScenario(file.path, property, mayHaveParts(scenario))
   const violated = property ?? recording.violations[0]?.property
   const explanation =
@@ -65,12 +73,28 @@ export async function runAndRenderReport(
     engine: version,
     scenario: file.name,
     commands,
+    ...(commands.length > 0 && {
+      replay: {
+        launcher: formatCommand('replay'),
+        shrunk: shrunk && formatShrunkCommand(scenario, file, explanation!),
+      },
+    }),
     notLive: problem,
     told: failure,
   }
   const explained = explanation && { scenario, explanation }
   const html = renderReportHtml(recording, origin, code, { shrunk, isServed, explained, vitals })
   return { html, problem }
+}
+
+/** Formats the command that replays the shrunk run. It needs no file, so it works for any reader. */
+export function formatShrunkCommand(
+  scenario: Scenario,
+  { name }: ScenarioFile,
+  explanation: Explanation,
+): string {
+  const record = createRecordFromExplanation(explanation, createFailureSource(name))
+  return formatCommand('replay', encodeTokenWithOriginal(scenario, record, tokenLengthMax))
 }
 
 /** A scenario with parameters may have other nodes for other values. */

@@ -1,10 +1,13 @@
-import { readdirSync, readFileSync } from 'node:fs'
-import { dirname, join, resolve, sep } from 'node:path'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { dirname, join, relative, resolve, sep } from 'node:path'
 import { isFile } from '../../corpus/project.ts'
 import type { SourceExcerpts } from '../../explore/recording/report-origin.ts'
 import { libraryPrefix, splitLocation } from '../../explore/recording/step-locations.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
+import type { PlantedBugNote } from '../../simulator/node/variants/originals.ts'
 import { libraryRoot } from '../package-paths.ts'
+
+const sourceRoot = resolve(libraryRoot, '../src')
 
 /** A location usually marks the start of a handler, so most of the context comes after it. */
 const libraryContext = { before: 6, after: 30 }
@@ -52,18 +55,63 @@ function readSource(path: string, userFiles: readonly string[]): string | undefi
     : undefined
 }
 
-/** The package has no `src` folder, but its source maps embed the sources of nodes. */
 function readLibrarySource(path: string): string | undefined {
-  const wanted = resolve(libraryRoot, '../src', path)
-  if (isFile(wanted)) return readFileSync(wanted, 'utf8')
+  const file = resolve(sourceRoot, path)
+  if (isFile(file)) return readFileSync(file, 'utf8')
+  for (const [found, text] of listEmbeddedSources(path)) if (found === path) return text
+  return undefined
+}
+
+/**
+ * Finds a planted bug's entry in a `bugs.ts`, and in it the first line that replaces something. A bug
+ * may replace mere data, whose position no inspector knows.
+ */
+export function readPlantedBug({ name, id }: PlantedBugNote): BugExcerpt | null {
+  const start = String.raw`^  '?${name}'?: \{\s+id: '${id}',`
+  const field = String.raw`^    (?:rules|changes|plant): (?:\{\r?\n(?: *//.*\r?\n)*)?`
+  const pattern = new RegExp(String.raw`(${start}[^]*?${field})(\w+,)?[^]*?^  \},`, 'm')
+  for (const [path, text] of listBugTables()) {
+    const match = pattern.exec(text)
+    if (match === null) continue
+    const [entry, head, reference] = match
+    const findLine = (length: number) => text.slice(0, match.index + length).split('\n').length
+    // What an entry only names is defined above it.
+    const first = reference === undefined ? findLine(0) : 1
+    const lines = text.split(/\r?\n/).slice(first - 1, findLine(entry.length))
+    return {
+      source: `${libraryPrefix}${path}:${findLine(head!.length)}`,
+      lines: Object.fromEntries(lines.map((line, index) => [first + index, line])),
+    }
+  }
+  return null
+}
+
+interface BugExcerpt {
+  readonly source: string
+  readonly lines: SourceExcerpts[string]
+}
+
+type Source = readonly [path: string, text: string]
+
+function* listBugTables(): Iterable<Source> {
+  const suffix = 'bugs.ts'
+  if (!existsSync(sourceRoot)) return yield* listEmbeddedSources(suffix)
+  for (const path of readdirSync(sourceRoot, { recursive: true, encoding: 'utf8' }))
+    if (path.endsWith(suffix))
+      yield [path.replaceAll(sep, '/'), readFileSync(join(sourceRoot, path), 'utf8')]
+}
+
+/** The package has no `src` folder, but its source maps embed the sources of nodes. */
+function* listEmbeddedSources(suffix: string): Iterable<Source> {
   for (const name of readdirSync(libraryRoot, { recursive: true, encoding: 'utf8' })) {
     if (!name.endsWith('.js.map')) continue
     const mapPath = join(libraryRoot, name)
     const text = readFileSync(mapPath, 'utf8')
-    if (!text.includes(`/src/${path}"`)) continue
-    const map = JSON.parse(text) as { sources: string[]; sourcesContent?: string[] }
-    const index = map.sources.findIndex((source) => resolve(dirname(mapPath), source) === wanted)
-    if (index >= 0) return map.sourcesContent?.[index]
+    if (!text.includes(`${suffix}"`)) continue
+    const map = JSON.parse(text) as { sources: string[]; sourcesContent: string[] }
+    for (const [index, source] of map.sources.entries()) {
+      const path = relative(sourceRoot, resolve(dirname(mapPath), source)).replaceAll(sep, '/')
+      if (path.endsWith(suffix)) yield [path, map.sourcesContent[index]!]
+    }
   }
-  return undefined
 }

@@ -3,10 +3,10 @@ import type { Explanation } from '../../explore/explain/explain.ts'
 import { toExplainedFailure } from '../../explore/recording/explained-failure.ts'
 import type { Recording } from '../../explore/recording/recording.ts'
 import type { ExplainedFailure } from '../../explore/recording/report-origin.ts'
-import { listStepLocations } from '../../explore/recording/step-locations.ts'
+import { listStepLocations, splitLocation } from '../../explore/recording/step-locations.ts'
 import { reportedFiles } from '../../programs/describe/call-sites.ts'
 import { findThrowingFrame } from '../../simulator/trace/violation-text.ts'
-import { readSourceExcerpts } from './source-excerpts.ts'
+import { readPlantedBug, readSourceExcerpts } from './source-excerpts.ts'
 
 /**
  * Selects what the viewer shows of an explanation, and adds the source of its steps.
@@ -29,5 +29,13 @@ export function toViewerExplanation(
   const names = new Set(named.map((path) => basename(path)))
   const others = userFiles.filter((path) => !names.has(basename(path)))
   const files = new Set([...named, ...others].map(normalize))
-  return { ...failure, sources: readSourceExcerpts(locations, [...files]) }
+  const sources = readSourceExcerpts(locations, [...files])
+  const bugs = failure.bugs.map((bug) => {
+    const excerpt = readPlantedBug(bug)
+    if (excerpt === null) return bug
+    const { file } = splitLocation(excerpt.source)
+    sources[file] = { ...sources[file], ...excerpt.lines }
+    return { ...bug, source: excerpt.source }
+  })
+  return { ...failure, bugs, sources }
 }

@@ -1,12 +1,12 @@
 // All steps of `lightcone demo` share one thread. Threads cannot share compiled code, so each
 // further one would load, compile and optimize the engine and the protocol again.
 
-import { formatCommand } from '../../corpus/shell-command.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { sumBy } from '../../simulator/data/collections.ts'
 import { assert } from '../../simulator/kernel/errors.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { explainWithinBudget } from '../reports/budgeted-explanation.ts'
+import { formatShrunkCommand } from '../reports/run-page.ts'
 import { defineScenarioWorker, type ScenarioTask } from '../threads/worker-task.ts'
 import { type ReportResult, writeReportFile } from './report-worker.ts'
 
@@ -44,13 +44,14 @@ export default defineScenarioWorker<DemoTask, ReportResult>((scenario, task) => 
   const seconds = (Date.now() - startedAt) / 1_000
   post({ type: 'searched', seed, failing: failures.length, events, seconds })
 
-  const explanation = explainWithinBudget(scenario, first.plan, first.violations[0]!.property, {
+  const { property } = first.violations[0]!
+  const explanation = explainWithinBudget(scenario, first.plan, property, {
     vitals,
     progress: (_, trials) => post({ type: 'shrinking', trials }),
   })
   post({ type: 'explained', explanation })
 
-  const commands = [formatCommand('replay', file.name, '--seed', String(seed))]
+  const commands = [formatShrunkCommand(scenario, file, explanation)]
   const { plan } = explanation
-  return writeReportFile(scenario, { ...task, plan, property: null, explanation, commands })
+  return writeReportFile(scenario, { ...task, plan, property, explanation, commands })
 })

@@ -6,7 +6,7 @@ import { addSchedule } from '../../explore/regression/record-schedule.ts'
 import { RegressionSearch } from '../../explore/regression/regression-search.ts'
 import { createFailureRecord } from '../../explore/replay/create-failure-record.ts'
 import { type FailureRecord, isShrunkPlan } from '../../explore/replay/failure-record.ts'
-import { restrictToFailure } from '../../explore/replay/replay.ts'
+import { restrictToFailure, restrictToPlanned } from '../../explore/replay/replay.ts'
 import { formatRunName } from '../../explore/run-name.ts'
 import { formatFewFaults, measurePlan, type PlanSize } from '../../explore/shrink/plan-size.ts'
 import { createRunCache } from '../../explore/shrink/run-cache.ts'
@@ -63,15 +63,17 @@ export type ExplainResult = (Explanation & Pick<LocatedSteps, 'stop'>) | NoViola
 
 /** Shrinks and explains a failure. */
 function explainRun(scenario: Scenario, task: ExplainTask & ThreadTask): ExplainResult {
-  const { file, seed, also, alone, budget, vitals, port } = task
+  const { file, seed, planned, also, alone, budget, vitals, port } = task
   const found =
     task.failure &&
     checkSavedFailure(scenario, task.failure, new RegressionSearch(scenario, { vitals }), {
       vitals,
     })
-  const plan = found?.result.run.plan ?? planOf(scenario, seed!)
+  const plan = found?.result.run.plan ?? planned?.plan ?? planOf(scenario, seed!)
   const failure = task.failure && { ...task.failure, plan }
-  const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
+  const checkedScenario = failure
+    ? restrictToFailure(scenario, failure)
+    : restrictToPlanned(scenario, planned)
   // The `vitals` option receives the watchdog's progress counters.
   const violated = simulate(checkedScenario, { plan, vitals }).violations.map(
     ({ property }) => property,
@@ -89,7 +91,7 @@ function explainRun(scenario: Scenario, task: ExplainTask & ThreadTask): Explain
     }
   if (!violated.includes(property))
     throw new UsageError(
-      `Expected --property to be one that ${failure ? 'the failure' : formatRunName(seed!)} of ${file.name} violates (${violated.join(', ') || 'none'}), got '${property}'.`,
+      `Expected --property to be one that ${failure || planned ? 'the failure' : formatRunName(seed!)} of ${file.name} violates (${violated.join(', ') || 'none'}), got '${property}'.`,
     )
   const cache = createRunCache(scenario, property)
   if (task.postsUnshrunk) {

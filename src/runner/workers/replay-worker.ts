@@ -6,10 +6,16 @@ import { quote } from '../../explore/output/printed-lines.ts'
 import { addOrigin } from '../../explore/output/step-output.ts'
 import { type Breakpoint, runTo } from '../../explore/replay/breakpoint.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
-import { classifyReplay, extendFailure, restrictToFailure } from '../../explore/replay/replay.ts'
+import {
+  classifyReplay,
+  extendFailure,
+  type PlannedRun,
+  restrictToFailure,
+  restrictToPlanned,
+} from '../../explore/replay/replay.ts'
 import { appendTo } from '../../simulator/data/collections.ts'
 import { serialize } from '../../simulator/data/serialize.ts'
-import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
+import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { runSimulation, Simulation } from '../../simulator/simulation/simulation.ts'
 import { formatTranscript } from '../../simulator/trace/transcript.ts'
@@ -23,11 +29,11 @@ export interface RunReference extends ScenarioTask {
   readonly seed: string | null
   /** A saved failure to run instead of a seed. */
   readonly failure: FailureRecord | null
+  /** A plan to run instead of a seed, such as one that a guided search or the viewer has made. */
+  readonly planned?: PlannedRun | undefined
 }
 
 export interface ReplayTask extends RunReference {
-  /** The run's inputs, if they are not the seed's, as when a guided search found them. */
-  readonly explicitPlan?: Plan
   /** Stop at this point and report the node states. */
   readonly until?: Breakpoint | null
   readonly exportTo?: ExportTarget | null
@@ -66,10 +72,12 @@ const LINES_PER_MESSAGE = 1_000
 
 /** Runs a seed or saved failure and posts its transcript in batches of lines. */
 async function replayRun(scenario: Scenario, task: ReplayTask & ThreadTask): Promise<ReplayResult> {
-  const { seed, until = null, exportTo = null, vitals, port } = task
+  const { seed, planned, until = null, exportTo = null, vitals, port } = task
   const failure = task.failure && extendFailure(scenario, task.failure, task)
-  const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
-  const plan = failure?.plan ?? task.explicitPlan ?? planOf(scenario, seed!)
+  const checkedScenario = failure
+    ? restrictToFailure(scenario, failure)
+    : restrictToPlanned(scenario, planned)
+  const plan = failure?.plan ?? planned?.plan ?? planOf(scenario, seed!)
   // The `vitals` option receives the watchdog's progress counters.
   const options = { plan, record: true, vitals }
   runForDebugger(checkedScenario, plan)

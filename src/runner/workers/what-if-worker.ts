@@ -4,7 +4,7 @@ import { commandFilter } from '../../credentials/credential-filter.ts'
 import { type Divergence, differenceOf, excerptDivergence } from '../../explore/diff.ts'
 import { formatScript } from '../../explore/explain/script.ts'
 import { createFailureRecord } from '../../explore/replay/create-failure-record.ts'
-import { extendFailure, restrictToFailure } from '../../explore/replay/replay.ts'
+import { extendFailure, restrictToFailure, restrictToPlanned } from '../../explore/replay/replay.ts'
 import { applyWhatIf, type WhatIf } from '../../explore/replay/what-if.ts'
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -41,15 +41,16 @@ export interface WhatIfResult {
 
 /** Runs the original and the modified plan, and compares them. */
 export function compareChangedRun(scenario: Scenario, task: WhatIfTask & ThreadTask): WhatIfResult {
-  const { file, seed, change, vitals } = task
+  const { file, seed, planned, change, vitals } = task
   const failure = task.failure && extendFailure(scenario, task.failure, task)
-  const checkedScenario = failure ? restrictToFailure(scenario, failure) : scenario
-  const plan = failure?.plan ?? planOf(scenario, seed!)
-  const edited = applyWhatIf(scenario, plan, change)
-  // The change may only postpone the violation.
-  const changedFailure = failure && extendFailure(scenario, { ...failure, plan: edited }, task)
-  const changed = changedFailure?.plan ?? edited
-  const changedScenario = changedFailure ? restrictToFailure(scenario, changedFailure) : scenario
+  const checkedScenario = failure
+    ? restrictToFailure(scenario, failure)
+    : restrictToPlanned(scenario, planned)
+  const plan = failure?.plan ?? planned?.plan ?? planOf(scenario, seed!)
+  const changed = applyWhatIf(scenario, plan, change)
+  const changedScenario = failure
+    ? restrictToFailure(scenario, { ...failure, plan: changed })
+    : checkedScenario
   // The `vitals` option receives the watchdog's progress counters.
   const settings = { record: true, vitals }
   const originalRun = simulate(checkedScenario, { ...settings, plan })

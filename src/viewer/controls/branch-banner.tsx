@@ -16,32 +16,26 @@ export function BranchBanner(): JSX.Element | null {
   const branch = runs.branch.value
   if (branch === null) return null
   const changes = runs.changes.value
-  // A `shrunk` change only selects the minimized failure as the baseline.
-  const userChanges = changes.filter(({ type }) => type !== 'shrunk')
-  const baseline = runs.baseline.value.recording
+  const descriptions = changes.map((change) =>
+    describeChange(change, runs.baseline.value, runs.branchRun.value),
+  )
   return (
     <section class="other-future" aria-label="What-if branch">
       <div class="run-switch" role="radiogroup" aria-label="Which run">
         <RunOption run={runs.baseline.value} isBranch={false} />
         {'run' in branch && <RunOption run={branch.run} isBranch />}
       </div>
-      {userChanges.length > 0 && (
-        <p role="status">
-          What if{' '}
-          {userChanges.map((change) => describeChange(change, runs.basePlan, baseline)).join('; ')}?{' '}
-          {'problem' in branch ? (
-            <b class="violated">{branch.problem}</b>
-          ) : (
-            <Difference branch={branch.run} />
-          )}{' '}
-          <Button
-            title="Undo the last change"
-            onClick={() => viewer.setChanges(changes.slice(0, -1), true)}
-          >
-            Undo
-          </Button>
-        </p>
-      )}
+      <p role="status">
+        What if {descriptions.join('; ')}?{' '}
+        {'problem' in branch ? (
+          <b class="violated">{branch.problem}</b>
+        ) : (
+          <Difference branch={branch.run} />
+        )}{' '}
+        <Button title="Undo the last change" onClick={() => viewer.undoChange(changes.length - 1)}>
+          Undo
+        </Button>
+      </p>
       {'run' in branch && <InevitabilityPanel />}
     </section>
   )

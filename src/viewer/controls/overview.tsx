@@ -89,7 +89,7 @@ export function Overview(): JSX.Element {
         if (event.buttons === 1) goTo(event)
       }}
     >
-      <canvas ref={canvas} style={{ height: `${height}px` }} />
+      <canvas ref={canvas} style={{ '--height': `${height}px` }} />
       <FailureRateCurve />
       <i class="window" style={{ left, right: `calc(100% - ${toPercent(to)})` }} />
       <i class="playhead" style={{ left: `${(playhead.value / end) * 100}%` }} />

@@ -6,6 +6,7 @@ import { formatTime } from '../../simulator/kernel/time.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import { scriptPropertyName } from '../../simulator/simulation/reactions/script.ts'
 import { copyLink } from '../clipboard.ts'
+import { scheme } from '../display-options.ts'
 import type { Viewer } from '../viewer.ts'
 import { useViewer } from '../viewer-context.ts'
 import { Button } from './button.tsx'
@@ -67,7 +68,9 @@ export function TopBar(): JSX.Element {
             </Button>{' '}
             <Button
               aria-pressed={!viewer.showsSummary.value}
-              onClick={() => viewer.showInTrace(viewer.cursor.value)}
+              onClick={() => {
+                viewer.showsSummary.value = false
+              }}
             >
               Trace
             </Button>
@@ -138,13 +141,16 @@ function ReplayBadge() {
 }
 
 export function SchemeSwitch(): JSX.Element {
+  useSignalEffect(() => {
+    if (scheme.value !== null) document.documentElement.dataset.scheme = scheme.value
+  })
   const toggle = () => {
     const root = document.documentElement
     const isDark =
       root.dataset.scheme === undefined
         ? matchMedia('(prefers-color-scheme: dark)').matches
         : root.dataset.scheme === 'dark'
-    root.dataset.scheme = isDark ? 'light' : 'dark'
+    scheme.value = isDark ? 'light' : 'dark'
   }
   return (
     <Button title="Light or dark" aria-label="Light or dark" onClick={toggle}>

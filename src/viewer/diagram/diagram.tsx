@@ -1,6 +1,5 @@
-import { useSignalEffect } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useEffect, useRef } from 'preact/hooks'
+import { useRef } from 'preact/hooks'
 import { TimeCharts } from '../charts/time-charts.tsx'
 import { useViewer } from '../viewer-context.ts'
 import { useColours } from './colours.ts'
@@ -13,19 +12,9 @@ import { Track } from './track.tsx'
  */
 export function Diagram(): JSX.Element {
   const viewer = useViewer()
-  const { steps, runs, display, viewport } = viewer
+  const { runs, viewport } = viewer
   const section = useRef<HTMLElement>(null)
   const colours = useColours(section)
-  useEffect(() => {
-    // Leave the space to the diagram on small screens, and if the failure's step list or charts
-    // need room.
-    const isCrowded = steps.length > 0 || runs.original.recording.charts !== undefined
-    display.showsLegend.value =
-      !isCrowded && matchMedia('(min-width: 700px) and (min-height: 800px)').matches
-  }, [])
-  useSignalEffect(() => {
-    if (display.isLarge.value) display.showsLegend.value = false
-  })
   const branchRun = runs.branchRun.value
   return (
     <section

@@ -40,11 +40,14 @@ const headerHeights = { axis: 22, faults: 16, bars: 28 } as const
 const spacingMax = 160
 const offscreenY = -10_000
 
-/** Bands are fault intervals. In the trace, partitions and link faults get bars above the lanes. */
-export function getTraceRoom(bands: readonly Band[]): LaneRoom {
+/**
+ * Bands are fault intervals. In the trace, partitions and link faults get bars above the lanes.
+ * @param isCompared Whether the run shares the height with another.
+ */
+export function getTraceRoom(bands: readonly Band[], isCompared = false): LaneRoom {
   const hasBars = bands.some(({ kind }) => kind === 'cut' || kind === 'link')
   const headroom = headerHeights.axis + headerHeights.faults + (hasBars ? headerHeights.bars : 0)
-  return { headroom, bottomMargin: 12, spacingMin: 24 }
+  return { headroom, bottomMargin: 12, spacingMin: isCompared ? 18 : 24 }
 }
 
 /** Spreads the lanes over the available height, but keeps them at least `spacingMin` apart. */

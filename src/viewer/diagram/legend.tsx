@@ -22,7 +22,8 @@ export function Legend(): JSX.Element {
       class="legend"
       open={viewer.display.showsLegend.value}
       onToggle={(event) => {
-        viewer.display.showsLegend.value = event.currentTarget.open
+        const { open } = event.currentTarget
+        if (open !== viewer.display.showsLegend.value) viewer.display.legendChoice.value = open
       }}
     >
       <summary title="Legend and message filters (K)">Legend</summary>

@@ -5,7 +5,6 @@ import { Axis } from '../model/axis.ts'
 import type { Flight } from '../model/flights.ts'
 import { type Fold, foldFlights } from '../model/folds.ts'
 import type { ShownRun } from '../model/shown-run.ts'
-import { findSummaryStep } from '../model/summary-steps.ts'
 import type { Viewer } from '../viewer.ts'
 import { useViewer } from '../viewer-context.ts'
 import type { Colours } from './colours.ts'
@@ -90,7 +89,7 @@ export function Track({
       currentRun.value.recording.nodes,
       size.value.height / zoom.value,
       display.arrangement.value,
-      getTraceRoom(currentRun.value.bands),
+      getTraceRoom(currentRun.value.bands, runs.branchRun.value !== null),
     ),
   )
   /**
@@ -136,9 +135,6 @@ export function Track({
       epochName: viewer.colours.epochName.value,
     }
   })
-  const currentStep = useComputed(() =>
-    findSummaryStep(viewer.summarySteps, viewer.cursor.value, viewer.selectedSummaryStep.value),
-  )
   const markers = useSignal<readonly StepMarker[]>([])
 
   useEffect(() => {
@@ -161,7 +157,7 @@ export function Track({
     markers.value = paint(
       element,
       currentScene,
-      listTraceMarkers(viewer, currentScene, currentStep.value),
+      listTraceMarkers(viewer, currentScene, viewer.summaryStepAtCursor.value ?? -1),
     )
   })
 

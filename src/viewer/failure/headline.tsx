@@ -20,7 +20,7 @@ const wholeListsLinesMax = 10
 export function Headline(): JSX.Element | null {
   const viewer = useViewer()
   const { runs, showsExplainedRun, embedded, showsSummary } = viewer
-  if (runs.branchRun.value !== null) return null
+  if (runs.branchRun.value !== null && !showsSummary.value) return null
   const [violation] = runs.baseline.value.recording.violations
   // The explanation describes one run, usually the shrunk one.
   const overview = showsExplainedRun.value ? embedded.origin.told?.overview : undefined
@@ -55,7 +55,10 @@ function Causes({ summary }: { summary: FailureSummary }) {
       ? ending.slice(0, 1)
       : []
   const causes = introduction.filter((sentence) => !remarks.includes(sentence))
-  const sentences = [...outcome, ...causes, ...departures]
+  const bugs = useViewer().embedded.origin.told!.bugs.map(
+    ({ name, brokenRule }) => `Planted bug “${name}”: ${brokenRule.replaceAll('`', '')}`,
+  )
+  const sentences = [...outcome, ...bugs, ...causes, ...departures]
   if (sentences.length === 0) return null
   return (
     <div class="causes">

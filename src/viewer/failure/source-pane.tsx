@@ -2,11 +2,22 @@ import type { JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { splitLocation } from '../../explore/recording/step-locations.ts'
 import { Button } from '../controls/button.tsx'
+import { findOpeningStep } from '../model/summary-steps.ts'
 import { useViewer } from '../viewer-context.ts'
 import { addBreaks } from './whole-words.tsx'
 
-/** The code of a step, at one of its locations or at the failure. Give each step its own `key`. */
-export function SourcePane({ locations }: { locations: readonly string[] }): JSX.Element | null {
+/**
+ * The code of a step, at one of its locations, at the failure or at a planted bug. Give each step its
+ * own `key`.
+ * @param summaryIndex The step's index in the summary, or −1.
+ */
+export function SourcePane({
+  locations,
+  summaryIndex,
+}: {
+  locations: readonly string[]
+  summaryIndex: number
+}): JSX.Element | null {
   const failure = useViewer().embedded.origin.told
   const code = useRef<HTMLPreElement>(null)
   const [chosen, choose] = useState<string>()
@@ -14,11 +25,19 @@ export function SourcePane({ locations }: { locations: readonly string[] }): JSX
   // A step without code, such as a crash, falls back to the failure, or to the last code that ran.
   const fallback =
     locations.length === 0 ? failure?.overview.steps.findLast(({ source }) => source) : undefined
+  const planted = failure?.bugs.flatMap(({ source }) => source ?? []) ?? []
+  // A bug that only omits something may mark no step, and the page still opens on its line.
+  const showsBug =
+    failure !== null &&
+    (failure.overview.steps[summaryIndex]?.departure !== undefined ||
+      summaryIndex === findOpeningStep(failure.overview))
   const formatChoice = (choice: string) => {
+    if (planted.includes(choice)) return `◆ ${choice}`
     if (choice === failedAt) return `✗ ${choice}`
     return fallback ? `step ${fallback.number}: ${choice}` : choice
   }
-  const choices = [...new Set([...locations, failedAt ?? fallback?.source ?? ''])].filter(
+  const own = [...locations, failedAt ?? fallback?.source ?? '']
+  const choices = [...new Set(showsBug ? [...planted, ...own] : [...own, ...planted])].filter(
     (choice) => {
       const { file, line } = splitLocation(choice)
       return failure?.sources[file]?.[line] !== undefined

@@ -4,6 +4,7 @@
 // are still in flight.
 
 import { appendTo } from '../../simulator/data/collections.ts'
+import { equal } from '../../simulator/data/equal.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { getDisconnectReason } from '../../simulator/node/connection.ts'
 import type { Timeline } from './timeline.ts'
@@ -69,7 +70,8 @@ export function reconstructFlights(timeline: Timeline): Flight[] {
     const at = timeline.times[entry]!
     const match = matchArrival(
       expected.get(`${from}>${to}`) ?? [],
-      message,
+      // A loss has its message inside its detail, so a recording that was read from a file has a copy.
+      (sent) => sent === message || (kind === 'lost' && equal(sent, message)),
       at,
       reason === 'cut in flight',
     )?.flight
@@ -133,7 +135,7 @@ function listExpectedArrivals({ recording: { sent, details }, end }: Timeline) {
  */
 function matchArrival(
   link: ExpectedArrival[],
-  message: unknown,
+  isSameMessage: (sent: unknown) => boolean,
   now: Micros,
   isCut: boolean,
 ): ExpectedArrival | null {
@@ -147,13 +149,13 @@ function matchArrival(
     const { sentAt, due } = candidate.flight
     if (sentAt > now) break
     if (candidate.isMatched || (due > now && !isCut)) continue
-    const isSame = candidate.flight.message === message
+    const isSame = isSameMessage(candidate.flight.message)
     if (!isSame && !candidate.isDamaged) continue
     if (isSame && due === now) {
       best = candidate
       break
     }
-    if (best === null || (isSame && best.flight.message !== message)) best = candidate
+    if (best === null || (isSame && !isSameMessage(best.flight.message))) best = candidate
   }
   if (best !== null) best.isMatched = true
   return best

@@ -1,12 +1,12 @@
 import type { JSX } from 'preact'
-import { serialize } from '../../simulator/data/serialize.ts'
 import { formatCount } from '../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
-import { copy, copyLink } from '../clipboard.ts'
+import { copyLink } from '../clipboard.ts'
 import { Button } from '../controls/button.tsx'
 import type { ShownRun } from '../model/shown-run.ts'
 import { describeChange } from '../model/what-if/changes.ts'
 import { useViewer } from '../viewer-context.ts'
+import { ReplayButtons } from './replay-command.tsx'
 
 /**
  * Lists the what-if changes, the verdict of the run with them (the branch) and its first divergence
@@ -22,12 +22,12 @@ export function BranchSummary(): JSX.Element | null {
     <section class="branch-summary" aria-label="The branch">
       <ol>
         {changes.map((change, index) => (
-          <li key={serialize(change)}>
-            <span>{describeChange(change, runs.basePlan, runs.baseline.value.recording)}</span>
+          <li key={index}>
+            <span>{describeChange(change, runs.baseline.value, runs.branchRun.value)}</span>
             <Button
               aria-label="Undo this change"
               title="Undo this change"
-              onClick={() => viewer.setChanges(changes.toSpliced(index, 1), runs.showsBranch.value)}
+              onClick={() => viewer.undoChange(index)}
             >
               ✕
             </Button>
@@ -44,11 +44,10 @@ export function BranchSummary(): JSX.Element | null {
   )
 }
 
-function BranchOutcome({ run: { recording, timeline } }: { run: ShownRun }) {
+function BranchOutcome({ run }: { run: ShownRun }) {
+  const { recording, timeline } = run
   const viewer = useViewer()
   const divergence = viewer.runs.divergence.value
-  // A plan is all inputs of a run: seed, faults and workload.
-  const copyPlan = () => copy(viewer, serialize(recording.plan), 'The plan is copied, as JSON.')
   return (
     <>
       <p role="status">
@@ -69,9 +68,10 @@ function BranchOutcome({ run: { recording, timeline } }: { run: ShownRun }) {
         {recording.violations.map(({ property }) => ` ✗ ${property}`)}
       </p>
       <p>
-        <Button onClick={copyPlan}>Copy its plan</Button>{' '}
-        <Button onClick={() => copyLink(viewer)}>Copy the link</Button>{' '}
-        <Button onClick={() => viewer.setChanges([], false)}>Back to the original</Button>
+        <ReplayButtons run={run} /> <Button onClick={() => copyLink(viewer)}>Copy the link</Button>{' '}
+        <Button onClick={() => viewer.setChanges([], false)}>
+          Back to the {viewer.runs.baseline.value.name} run
+        </Button>
       </p>
     </>
   )

@@ -8,8 +8,8 @@ import { Button } from '../controls/button.tsx'
 import { WholeWords } from '../failure/whole-words.tsx'
 import { useViewer } from '../viewer-context.ts'
 
-/** In pixels. */
-const rowHeight = 24
+/** In pixels. A row has two lines. */
+const rowHeight = 34
 const overscanRows = 8
 
 /** A virtualized table of all events, synchronized with the diagram. */
@@ -48,6 +48,13 @@ export function EventTable(): JSX.Element {
   const { top, height } = viewport.value
   const first = Math.max(0, Math.floor(top / rowHeight) - overscanRows)
   const last = Math.min(rows.value.length, Math.ceil((top + height) / rowHeight) + overscanRows)
+  const timeLength = useComputed(() => {
+    const { times } = viewer.run.value.timeline
+    return times.reduce(
+      (longest, time) => Math.max(longest, formatTime(time).length),
+      'Time'.length,
+    )
+  })
   return (
     <div class="events">
       <Search count={rows.value.length} matchIndex={rows.value.indexOf(viewer.cursor.value)} />
@@ -61,7 +68,9 @@ export function EventTable(): JSX.Element {
         >
           <thead>
             <tr aria-rowindex={1}>
-              <th scope="col">Time</th>
+              <th scope="col" style={{ width: `${timeLength.value + 0.5}ch` }}>
+                Time
+              </th>
               <th scope="col">Event</th>
             </tr>
           </thead>
@@ -83,7 +92,9 @@ export function EventTable(): JSX.Element {
                       tabIndex={isSelected ? 0 : -1}
                       onClick={() => viewer.select(entry)}
                     >
-                      <WholeWords text={timeline.describe(entry)} />
+                      <span>
+                        <WholeWords text={timeline.describe(entry)} />
+                      </span>
                     </Button>
                   </td>
                 </tr>

@@ -20,13 +20,13 @@ const panelComponents: Readonly<Record<Panel, ComponentType>> = {
 
 /** The tabbed panel beside the diagram. */
 export function SidePanel(): JSX.Element {
-  const { display, panels } = useViewer()
+  const { display } = useViewer()
   const active = display.panel.value
   const Content = panelComponents[active]
   return (
     <aside class="side" aria-label="Details">
       <div class="tabs" role="tablist">
-        {panels.map((panel) => (
+        {display.panels.map((panel) => (
           <Button
             key={panel}
             id={`tab-${panel}`}

@@ -35,7 +35,7 @@ export function WhatIfMenu(): JSX.Element | null {
   const at = getTargetTime(run, target)
   // Changes need the scenario's code, which the page may lack.
   const isLive = viewer.embedded.live !== null
-  const optionGroups = isLive ? listChangeOptions(run, target, viewer.runs.basePlan) : []
+  const optionGroups = isLive ? listChangeOptions(run, target) : []
   const close = () => {
     viewer.menuAnchor.value = null
   }
@@ -66,14 +66,16 @@ export function WhatIfMenu(): JSX.Element | null {
         >
           Highlight its causes
         </Button>
-        <Button
-          onClick={() => {
-            viewer.display.panel.value = 'state'
-            close()
-          }}
-        >
-          See the states
-        </Button>
+        {viewer.display.panels.includes('state') && (
+          <Button
+            onClick={() => {
+              viewer.display.panel.value = 'state'
+              close()
+            }}
+          >
+            See the states
+          </Button>
+        )}
       </p>
     </PopupMenu>
   )

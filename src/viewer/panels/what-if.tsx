@@ -1,13 +1,14 @@
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { getOriginalSeed } from '../../explore/run-name.ts'
-import { describeTimedFault } from '../../simulator/faults/describe.ts'
+import { serialize } from '../../simulator/data/serialize.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
 import type { PartitionShape } from '../../simulator/network/partition.ts'
 import { Button } from '../controls/button.tsx'
-import { delayPin, dropPin, findRemovedFaults } from '../model/what-if/changes.ts'
+import { delayPin, dropPin } from '../model/what-if/changes.ts'
 import { pinSentMessage } from '../model/what-if/pins.ts'
+import { describeRemoval, listRemovals } from '../model/what-if/removals.ts'
 import { useViewer } from '../viewer-context.ts'
 import { BranchSummary } from './branch-summary.tsx'
 
@@ -25,7 +26,7 @@ const durations = [
  */
 export function WhatIf(): JSX.Element {
   const viewer = useViewer()
-  const { run, playhead, embedded, runs } = viewer
+  const { run, playhead, embedded } = viewer
   const { recording } = run.value
   const ids = recording.nodes.map(({ id }) => id)
   const selectedNode = useSignal(ids[0]!)
@@ -42,8 +43,6 @@ export function WhatIf(): JSX.Element {
   const inject = (fault: Fault) =>
     viewer.addChange({ type: 'inject', timed: { at: now + 1, fault } })
   const lasts = duration.value === null ? {} : { lasts: duration.value }
-  // Indices into the faults of the run's plan (its inputs).
-  const removedFaults = findRemovedFaults(runs.changes.value)
   const nodeFaults: Record<string, Fault> = {
     crashes: { type: 'crash', node, ...lasts },
     restarts: { type: 'restart', node },
@@ -56,6 +55,7 @@ export function WhatIf(): JSX.Element {
   return (
     <div class="what-if">
       <BranchSummary />
+      <Removals />
       <p class="moment">
         What if, from <b>{formatTime(now)}</b> on …
       </p>
@@ -102,27 +102,6 @@ export function WhatIf(): JSX.Element {
         <legend>a message in flight</legend>
         <MessageChanges />
       </fieldset>
-      {recording.plan.faults.length > 0 && run.value === runs.original && (
-        <fieldset>
-          <legend>a fault was not injected</legend>
-          <ul class="plain">
-            {recording.plan.faults.map((timed, index) => {
-              const line = describeTimedFault(timed)
-              return (
-                <li key={line}>
-                  <Button
-                    disabled={removedFaults.has(index)}
-                    onClick={() => viewer.addChange({ type: 'without', fault: index })}
-                  >
-                    without
-                  </Button>{' '}
-                  {line}
-                </li>
-              )
-            })}
-          </ul>
-        </fieldset>
-      )}
       <fieldset>
         <legend>the whole run had another seed</legend>
         <form
@@ -144,6 +123,29 @@ export function WhatIf(): JSX.Element {
         </form>
       </fieldset>
     </div>
+  )
+}
+
+/** Removes one of the faults of the run that is shown. */
+function Removals() {
+  const viewer = useViewer()
+  const run = viewer.run.value
+  // The baseline still has the faults that the branch lacks.
+  const made = new Set(viewer.runs.changes.value.map((change) => serialize(change)))
+  const removals = listRemovals(run.recording.plan).filter((each) => !made.has(serialize(each)))
+  if (removals.length === 0) return null
+  return (
+    <fieldset class="removals">
+      <legend>What if a fault was not injected</legend>
+      <ul class="plain">
+        {removals.map((removal) => (
+          <li key={serialize(removal)}>
+            <Button onClick={() => viewer.addChange(removal)}>without</Button>{' '}
+            {describeRemoval(removal, run)}
+          </li>
+        ))}
+      </ul>
+    </fieldset>
   )
 }
 

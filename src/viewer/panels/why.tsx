@@ -9,6 +9,7 @@ import { getErrorText } from '../../simulator/trace/violation-text.ts'
 import { Button } from '../controls/button.tsx'
 import { ConeRelation } from '../model/cone.ts'
 import { useViewer } from '../viewer-context.ts'
+import { ReplayCommand } from './replay-command.tsx'
 
 /**
  * Explains the run: properties, the shrunk failure, the plan (seed and faults) and the causes of
@@ -18,7 +19,7 @@ export function Why(): JSX.Element {
   const viewer = useViewer()
   const { display } = viewer
   const { timeline } = viewer.run.value
-  const { told: explanation, commands, notLive } = viewer.embedded.origin
+  const { told: explanation, notLive } = viewer.embedded.origin
   // Each event's causal relation to the selected one: past, future or concurrent.
   const cone = viewer.cone.value
   return (
@@ -77,12 +78,7 @@ export function Why(): JSX.Element {
           })}
         </ol>
       </section>
-      <section hidden={commands.length === 0}>
-        <h3>To see it again</h3>
-        {commands.map((command) => (
-          <pre key={command}>{command}</pre>
-        ))}
-      </section>
+      <ReplayCommand />
     </>
   )
 }
@@ -237,7 +233,7 @@ function FailureExplanation({
             <Button
               class={isShown && entry === cursor.value ? 'chosen' : ''}
               onClick={() => {
-                if (!isShown) viewer.showFailure()
+                viewer.showExplainedRun()
                 viewer.select(entry)
               }}
             >

@@ -56,11 +56,7 @@ function StepItem({
   const selected = viewer.selectedSummaryStep.value
   return (
     <li class={`is-${classifyStep(step)}`} aria-current={index === selected ? 'step' : undefined}>
-      <Button
-        onClick={() => {
-          viewer.selectedSummaryStep.value = index
-        }}
-      >
+      <Button onClick={() => viewer.selectSummaryStep(index)}>
         <span class="step-number">{index + 1}</span>
         <time>{formatRoundedTime(step.at)}</time>
         <StepText step={step} />
@@ -85,7 +81,7 @@ function StepItem({
 }
 
 /** Returns a reference for the list, which then keeps its selected step in view. */
-function useRevealedSelection(selected: number | null) {
+function useRevealedSelection(selected: number) {
   const section = useRef<HTMLElement>(null)
   useLayoutEffect(() => {
     const list = section.current!

@@ -13,15 +13,15 @@ export function SummaryScreen({
 }: {
   failure: ExplainedFailure
 }): JSX.Element {
-  const index = useViewer().selectedSummaryStep.value ?? -1
-  const step = overview.steps[index]
+  const index = useViewer().selectedSummaryStep.value
+  const step = overview.steps[index]!
   return (
     <main class="summary-screen">
       <SummaryDiagram summary={overview} />
       <div class="summary-details">
         <SummaryList summary={overview} />
-        <SourcePane key={index} locations={step ? listStepLocations(step) : []} />
-        {step && <StepFields step={step} />}
+        <SourcePane key={index} locations={listStepLocations(step)} summaryIndex={index} />
+        <StepFields step={step} />
       </div>
     </main>
   )

@@ -145,6 +145,35 @@ describe('lightcone replay --until', () => {
   })
 })
 
+describe('lightcone replay of a plan', () => {
+  const plan = { seed: '1', faults: [], conditions: [], operations: {} }
+  const replayPlan = (fields: object, ...args: string[]) => {
+    command.write('plan.json', JSON.stringify({ ...plan, ...fields }))
+    return command.run(['replay', 'plan.json', ...args])
+  }
+
+  it.each([{}, { format: 'lightcone-plan/1' }])('runs a stored plan with %j', async (fields) => {
+    const { code, out } = await replayPlan(fields, 'ball.ts')
+    expect([code, out]).toEqual([0, expect.stringMatching(/^passed after .*faults: none/m)])
+  })
+
+  it.each([
+    [{}, [], 'Expected one scenario after the plan'],
+    [{}, ['ball.ts', '--seed', '2'], 'Expected a plan without --seed'],
+    [{ format: 'lightcone-plan/2' }, ['ball.ts'], 'upgrade lightcone'],
+    [{ faults: 1 }, ['ball.ts'], 'Expected plan.faults to be a list'],
+    [{ source: { scenario: 'ball.ts', property: 'fair' } }, [], "have the property 'fair'"],
+  ])('rejects %j with %j', async (fields, args, message) => {
+    const { code, err } = await replayPlan(fields, ...args)
+    expect([code, err]).toEqual([64, expect.stringContaining(message)])
+  })
+
+  it('rejects a token that is cut off', async () => {
+    const { code, err } = await command.run(['replay', 'lp1_eyJzZWVkIjoiMSIs'])
+    expect([code, err]).toEqual([64, expect.stringContaining('was it cut off')])
+  })
+})
+
 describe('lightcone replay with a modified plan', () => {
   it('--without reports that the property now holds, and where the runs diverge', async () => {
     const { code, out } = await command.run(['replay', token, '--without', 'fault#1'])

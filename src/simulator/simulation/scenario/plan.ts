@@ -44,6 +44,11 @@ export interface Plan {
    * @defaultValue 'lightcone-plan/1'
    */
   readonly format?: string
+  /**
+   * @internal In a plan that the viewer copies: the scenario's name, and the only property that the
+   * page checks. `replay` reads them.
+   */
+  readonly source?: { readonly scenario: string; readonly property?: string }
   readonly seed: string
   /**
    * The scenario parameters that the seed drew from `swarm`, the scenario's lists of candidate
@@ -220,6 +225,7 @@ export function getFaultContext(scenario: Scenario): GeneratorContext {
 
 const checkPlanFields = is.options<Plan>({
   format: is.anything,
+  source: is.anything,
   seed: is.anything,
   faults: is.anything,
   conditions: is.anything,

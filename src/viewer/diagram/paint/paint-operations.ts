@@ -41,7 +41,10 @@ export function paintOperations(scene: Painting): (areCited: boolean) => void {
         ({ node, left, right }) => node === group.node && left < group.right && right > group.left,
       )
       if (isCovered && !areCited) continue
-      const [from, to] = [Math.max(4, group.left + 2), group.right + 16]
+      // The label of a cited operation may go on as far as its lane is free.
+      const next = groups.find(({ node, left }) => node === group.node && left > group.left)
+      const from = Math.max(4, group.left + 2)
+      const to = Math.max(group.right + 16, areCited ? (next?.left ?? width) : 0)
       listOperationLabels(group.operations).some((text) =>
         labels.write(text, from, to, getTop(group) - 8, { colour: colours.ink }),
       )

@@ -1,16 +1,16 @@
 // Lists the changes with which the user can re-run a run ("what if"). A flight is one copy of a
 // message, from sending to delivery or loss. An entry is an index into the run's event log.
 
+import { listScriptEntries } from '../../../explore/explain/script.ts'
 import type { Recording } from '../../../explore/recording/recording.ts'
-import { equal } from '../../../simulator/data/equal.ts'
-import { describeFault } from '../../../simulator/faults/describe.ts'
-import type { Fault, TimedFault } from '../../../simulator/faults/fault.ts'
+import type { Fault } from '../../../simulator/faults/fault.ts'
 import { type Micros, ms } from '../../../simulator/kernel/time.ts'
-import type { Plan } from '../../../simulator/simulation/scenario/plan.ts'
+import { formatPinKey } from '../../../simulator/simulation/transport/pinned-network.ts'
 import type { Flight } from '../flights.ts'
 import type { ShownRun } from '../shown-run.ts'
 import { type Change, delayPin, dropPin } from './changes.ts'
 import { pinSentMessage } from './pins.ts'
+import { describeRemoval, listFaultRemovals, listLossRemovals } from './removals.ts'
 
 /**
  * What the user clicked in the diagram: an event, a message, or a time on a node's lane (−1 for
@@ -41,23 +41,9 @@ export function getTargetTime({ timeline }: ShownRun, target: MenuTarget): Micro
   return target.type === 'flight' ? target.flight.sentAt : target.at
 }
 
-/**
- * All what-if changes that apply to a target.
- * @param basePlan the run's inputs, into whose fault list a `without` change indexes
- */
-export function listChangeOptions(
-  run: ShownRun,
-  target: MenuTarget,
-  basePlan: Plan,
-): ChangeOptionGroup[] {
+/** All what-if changes that apply to a target. */
+export function listChangeOptions(run: ShownRun, target: MenuTarget): ChangeOptionGroup[] {
   const flight = findTargetFlight(run, target)
-  const fault = findTargetFault(run, target)
-  const faultIndex =
-    fault === null
-      ? -1
-      : basePlan.faults.findIndex(
-          (planned) => planned.at === fault.at && equal(planned.fault, fault.fault),
-        )
   const at = getTargetTime(run, target)
   const node = findTargetNode(run, target)
   const { nodes } = run.recording
@@ -66,11 +52,6 @@ export function listChangeOptions(
     change: { type: 'inject', timed: { at: at + 1, fault: injected } },
   })
   const groups: ChangeOptionGroup[] = []
-  if (fault !== null && faultIndex >= 0)
-    groups.push({
-      subject: describeFault(fault.fault),
-      options: [{ label: 'It does not happen', change: { type: 'without', fault: faultIndex } }],
-    })
   if (flight !== null) {
     const from = nodes[flight.from]!.id
     const to = nodes[flight.to]!.id
@@ -83,6 +64,13 @@ export function listChangeOptions(
       ],
     })
   }
+  const removals = [
+    ...(target.type === 'event' ? listFaultRemovals(run, target.entry) : []),
+    ...(flight?.status === 'lost' ? listLossRemovals(run, flight) : []),
+  ]
+  const bySubject = new Map(removals.map((change) => [describeRemoval(change, run), change]))
+  for (const [subject, change] of bySubject)
+    groups.push({ subject, options: [{ label: 'It does not happen', change }] })
   if (node >= 0)
     groups.push({ subject: nodes[node]!.id, options: listNodeFaultOptions(run, node, at, inject) })
   return groups.filter(({ options }) => options.length > 0)
@@ -100,31 +88,31 @@ function findTargetNode({ timeline }: ShownRun, target: MenuTarget): number {
   return target.type === 'moment' ? target.node : timeline.entryNodes[target.entry]!
 }
 
-/** The fault that an event injects or is caused by. */
-function findTargetFault({ timeline }: ShownRun, target: MenuTarget): TimedFault | null {
-  if (target.type !== 'event') return null
-  for (const entry of [target.entry, timeline.entryCauses[target.entry]!])
-    if (entry >= 0 && timeline.kind(entry) === 'fault')
-      return { at: timeline.times[entry]!, fault: timeline.detail(entry) as Fault }
-  return null
-}
-
 const extraDelay = ms(100)
 
 function listDeliveryOptions({ recording, timeline }: ShownRun, flight: Flight): ChangeOption[] {
-  const { sent, status, end } = flight
+  const { sent, status, end, duplicated } = flight
   if (sent < 0) return []
   // A pin fixes the delays of one message (`arrivals`, in µs; empty to drop it).
   const pin = pinSentMessage(recording, sent)
+  const planned = listScriptEntries(recording.plan).pin.find(
+    (other) => other.over === undefined && formatPinKey(other) === formatPinKey(pin),
+  )
+  const { damage, ...intact } = pin
+  const arrivals = [pin.arrivals[0] ?? estimateLatency(recording, flight)]
+  const repair: Change = planned
+    ? { type: 'remove', kind: 'pin', entry: planned }
+    : { type: 'pin', pin: { ...intact, arrivals } }
   if (status === 'lost') {
     // A pin cannot deliver a message across a partition.
-    if ((timeline.detail(end) as { reason: string }).reason !== 'loss') return []
-    const arrives = { ...pin, arrivals: [estimateLatency(recording, flight)] }
-    return [{ label: 'It arrives', change: { type: 'pin', pin: arrives } }]
+    const { reason } = timeline.detail(end) as { reason: string }
+    return reason === 'loss' ? [{ label: 'It arrives', change: repair }] : []
   }
+  const isHit = planned !== undefined || duplicated || damage !== undefined
   return [
     { label: 'It is lost', change: { type: 'pin', pin: dropPin(pin) } },
     { label: 'It takes 100 ms longer', change: { type: 'pin', pin: delayPin(pin, extraDelay) } },
+    ...(isHit ? [{ label: 'It arrives normally', change: repair }] : []),
   ]
 }
 

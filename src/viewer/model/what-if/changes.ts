@@ -1,42 +1,39 @@
 import { describePin } from '../../../explore/explain/script.ts'
 import type { LiveScenario } from '../../../explore/recording/live-scenario.ts'
 import type { Recording } from '../../../explore/recording/recording.ts'
+import { equal } from '../../../simulator/data/equal.ts'
 import { describeTimedFault } from '../../../simulator/faults/describe.ts'
 import type { TimedFault } from '../../../simulator/faults/fault.ts'
 import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
 import type { Plan } from '../../../simulator/simulation/scenario/plan.ts'
 import type { Pin } from '../../../simulator/simulation/transport/pinned-network.ts'
+import type { ShownRun } from '../shown-run.ts'
 import { createFuturePlan } from './future.ts'
+import { findPinnedMessage } from './pins.ts'
+import { applyRemovals, describeRemoval, type Removal } from './removals.ts'
 
 /** A what-if change to a run. Plain JSON, so that it can be stored in the URL. */
 export type Change =
   | { readonly type: 'inject'; readonly timed: TimedFault }
-  /** Removes the fault at this index of the base plan. */
-  | { readonly type: 'without'; readonly fault: number }
+  | Removal
   /** Fixes the delays of the `nth` message on a link (`arrivals`, in µs; empty to drop it). */
   | { readonly type: 'pin'; readonly pin: Pin }
   /** Reseeds all random choices from time `at` (µs) on. */
   | { readonly type: 'chances'; readonly at: Micros; readonly seed: string }
   | { readonly type: 'seed'; readonly seed: string }
-  /** Switches to the plan of the shrunk failure. */
-  | { readonly type: 'shrunk' }
 
 /**
  * Applies changes to a plan (all inputs of a run), using the runnable scenario `live`. A `seed`
- * change first replaces the plan with a newly generated one.
+ * change first replaces the plan with a newly generated one. The result runs to the scenario's end.
  */
-export function applyChanges(
-  original: Plan,
-  changes: readonly Change[],
-  live: LiveScenario,
-  shrunk: Plan | null = null,
-): Plan {
-  const base = selectBasePlan(original, changes, live, shrunk)
-  const removed = findRemovedFaults(changes)
-  let plan: Plan = { ...base, faults: base.faults.filter((_, index) => !removed.has(index)) }
-  for (const change of changes)
-    if (change.type === 'chances')
-      plan = createFuturePlan(live.record(plan), change.at, live.plan(change.seed))
+export function applyChanges(baseline: Plan, changes: readonly Change[], live: LiveScenario): Plan {
+  const removals = changes.filter((change) => change.type === 'remove')
+  let plan = applyRemovals(live.extend(selectBasePlan(baseline, changes, live)), removals)
+  for (const change of changes) {
+    if (change.type !== 'chances') continue
+    const future = createFuturePlan(live.record(plan), change.at, live.plan(change.seed))
+    plan = applyRemovals(future, removals)
+  }
   const injected = changes.flatMap((change) => (change.type === 'inject' ? [change.timed] : []))
   const { healAt } = live.scenario
   if (healAt !== null && injected.some(({ at }) => at >= healAt))
@@ -49,16 +46,48 @@ export function applyChanges(
   return { ...plan, faults, network: { ...network, pins: mergePins(network.pins, pins) } }
 }
 
-/** The plan that the remaining changes apply to, and that their fault indices refer to. */
+/** The plan that the other changes apply to. */
 export function selectBasePlan(
-  original: Plan,
+  baseline: Plan,
   changes: readonly Change[],
   live: LiveScenario,
-  shrunk: Plan | null,
 ): Plan {
   const seed = changes.findLast((change) => change.type === 'seed')?.seed
-  if (seed !== undefined) return live.plan(seed)
-  return changes.some(({ type }) => type === 'shrunk') && shrunk !== null ? shrunk : original
+  return seed === undefined ? baseline : live.plan(seed)
+}
+
+/** Adds a change. Removing what an earlier change has added cancels that one instead. */
+export function appendChange(changes: readonly Change[], change: Change): Change[] {
+  const cancelled = changes.findLastIndex(
+    (other) =>
+      change.type === 'remove' &&
+      (other.type === 'inject' || other.type === 'pin') &&
+      equal(other.type === 'pin' ? other.pin : other.timed, change.entry),
+  )
+  return cancelled < 0 ? [...changes, change] : changes.toSpliced(cancelled, 1)
+}
+
+/**
+ * Undoes a change. A pin names its message by a count, so a later pin goes too if it would then hit
+ * another message.
+ * @param record Returns the run with the given changes; `undefined` if they cannot be run.
+ */
+export function undoChange(
+  changes: readonly Change[],
+  index: number,
+  record: (changes: readonly Change[]) => Recording | undefined,
+): Change[] {
+  const findMessage = (some: readonly Change[], pin: Pin) => {
+    const recording = record(some)
+    return recording && findPinnedMessage(recording, pin)?.message
+  }
+  let remaining = changes.toSpliced(index, 1)
+  for (const later of changes.slice(index + 1)) {
+    if (later.type !== 'pin') continue
+    if (!equal(findMessage(changes, later.pin), findMessage(remaining, later.pin)))
+      remaining = remaining.filter((change) => change !== later)
+  }
+  return remaining
 }
 
 /** Later pins of a message replace earlier ones. */
@@ -71,46 +100,41 @@ function mergePins(pins: readonly Pin[], newPins: readonly Pin[]): Pin[] {
 
 /**
  * Describes a change for the user.
- * @param original the plan that fault indices refer to
- * @param recording the run used to look up message types, if available
+ * @param branch The run with the change; `null` if it could not be run.
  */
-export function describeChange(change: Change, original: Plan, recording?: Recording): string {
+export function describeChange(
+  change: Change,
+  baseline: ShownRun,
+  branch: ShownRun | null,
+): string {
   switch (change.type) {
     case 'inject':
       return describeTimedFault(change.timed)
-    case 'without': {
-      const timed = original.faults[change.fault]
-      return `without: ${timed ? describeTimedFault(timed) : `fault ${change.fault + 1}`}`
-    }
+    case 'remove':
+      return `without: ${describeRemoval(change, baseline)}`
     case 'pin':
-      return (recording && describePinChange(change.pin, recording)) ?? describePin(change.pin)
+      return describePinChange(change.pin, baseline.recording, branch?.recording)
     case 'chances':
       return `from ${formatTime(change.at)} on, another random seed (${change.seed})`
     case 'seed':
       return `seed ${change.seed}`
-    case 'shrunk':
-      return 'the failure, shrunk'
     default:
       return change satisfies never
   }
 }
 
-/** Describes a pin relative to the message's original delivery; `null` if it was never sent. */
-function describePinChange(
-  { from, to, nth, arrivals }: Pin,
-  { sent, nodes, details }: Recording,
-): string | null {
-  const [a, b] = [from, to].map((id) => nodes.findIndex((node) => node.id === id))
-  let count = 0
-  const index = sent.from.findIndex(
-    (sender, position) => sender === a && sent.to[position] === b && ++count === nth,
-  )
-  if (index < 0) return null
-  const message = `${from} → ${to} ${(details[sent.detail[index]!] as { type: string }).type}`
-  const newDelay = arrivals[0]
-  const oldDelay = sent.arrivals[index]![0]
+/** Describes a pin relative to the message's delivery in the baseline, if that has the message. */
+function describePinChange(pin: Pin, baseline: Recording, branch: Recording | undefined): string {
+  const pinned = branch && findPinnedMessage(branch, pin)
+  if (pinned === undefined) return describePin(pin)
+  const message = `${pin.from} → ${pin.to} ${pinned.message.type}`
+  const [newDelay] = pin.arrivals
   if (newDelay === undefined) return `${message} is lost`
+  const before = findPinnedMessage(baseline, pin)
+  if (!equal(before?.message, pinned.message)) return describePin(pin, pinned.message.type)
+  const [oldDelay] = before!.arrivals
   if (oldDelay === undefined) return `${message} arrives`
+  if (oldDelay === newDelay) return `${message} arrives normally`
   return `${message} takes ${formatTime(Math.abs(newDelay - oldDelay))} ${newDelay < oldDelay ? 'less' : 'longer'}`
 }
 
@@ -122,9 +146,4 @@ export function delayPin(pin: Pin, delay: number): Pin {
 /** Returns a pin that drops the message, and so omits any corruption of it (`damage`). */
 export function dropPin({ damage: _, ...pin }: Pin): Pin {
   return { ...pin, arrivals: [] }
-}
-
-/** The indexes, in the base plan, of the faults that `changes` leave out. */
-export function findRemovedFaults(changes: readonly Change[]): Set<number> {
-  return new Set(changes.flatMap((change) => (change.type === 'without' ? change.fault : [])))
 }

@@ -30,6 +30,25 @@ export function pinSentMessage(recording: Recording, index: number): Pin {
   return createPin(recording, index, nth)
 }
 
+/** The message that a pin names, with the delays of its copies; `undefined` if it is not sent. */
+export function findPinnedMessage(
+  { sent, nodes, details }: Recording,
+  { from, to, nth, over }: Pin,
+): { readonly message: { readonly type: string }; readonly arrivals: Pin['arrivals'] } | undefined {
+  // A recording does not list what is sent over a connection.
+  if (over !== undefined) return undefined
+  let count = 0
+  const index = sent.from.findIndex(
+    (sender, position) =>
+      nodes[sender]!.id === from && nodes[sent.to[position]!]!.id === to && ++count === nth,
+  )
+  if (index < 0) return undefined
+  return {
+    message: details[sent.detail[index]!] as { type: string },
+    arrivals: sent.arrivals[index]!,
+  }
+}
+
 function createPin({ sent, nodes }: Recording, index: number, nth: number): Pin {
   const damage = sent.damage[index]
   return {

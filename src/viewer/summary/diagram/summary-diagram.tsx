@@ -35,7 +35,7 @@ export function SummaryDiagram({ summary }: { summary: FailureSummary }): JSX.El
   const selected = viewer.selectedSummaryStep
   // On a narrow screen, the diagram scrolls sideways, and follows the selection.
   useSignalEffect(() => {
-    const point = layout.value?.points[selected.value ?? -1]
+    const point = layout.value?.points[selected.value]
     if (point === undefined) return
     const section = frame.current!.parentElement!
     section.scrollLeft = point.x * layout.value!.scene.colours.zoom - section.clientWidth / 3
@@ -46,7 +46,7 @@ export function SummaryDiagram({ summary }: { summary: FailureSummary }): JSX.El
     const { left, top } = canvas.current!.getBoundingClientRect()
     const point = { x: (clientX - left) / zoom, y: (clientY - top) / zoom }
     const step = findStepAt(layout.value!, labels.current, point, selected.value)
-    if (step >= 0) selected.value = step
+    viewer.selectSummaryStep(step)
   }
   const style = {
     '--lane-names-width': `${measureLaneNames(nodes)}rem`,
@@ -151,9 +151,9 @@ function Layer({ scene, children }: { scene: Scene; children: ComponentChildren 
 }
 
 /** Highlights the selected step's moment and messages, from behind the canvas. */
-function Highlight({ layout, selected }: { layout: Layout; selected: number | null }) {
+function Highlight({ layout, selected }: { layout: Layout; selected: number }) {
   const { scene, points, lines } = layout
-  const point = points[selected ?? -1]
+  const point = points[selected]
   return (
     <Layer scene={scene}>
       {point && (

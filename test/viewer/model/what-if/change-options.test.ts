@@ -1,5 +1,8 @@
+import { at as atTime, crash, faultTrigger, isolate, type Scenario } from 'lightcone'
 import { expect, it } from 'vitest'
 import { liveScenario } from '../../../../src/explore/recording/live-scenario.ts'
+import type { Recording } from '../../../../src/explore/recording/recording.ts'
+import { deserialize, serialize } from '../../../../src/simulator/data/serialize.ts'
 import { ms } from '../../../../src/simulator/kernel/time.ts'
 import { planOf } from '../../../../src/simulator/simulation/scenario/plan.ts'
 import { createShownRun } from '../../../../src/viewer/model/shown-run.ts'
@@ -15,7 +18,7 @@ const live = liveScenario(rumourWorld, null)
 const plan = planOf(rumourWorld, 4)
 const run = createShownRun('original', live.record(plan), live)
 const { timeline, flights } = run
-const at = (target: MenuTarget) => listChangeOptions(run, target, plan)
+const at = (target: MenuTarget) => listChangeOptions(run, target)
 const labels = (target: MenuTarget) =>
   Object.fromEntries(
     at(target).map(({ subject, options }) => [subject, options.map(({ label }) => label)]),
@@ -23,15 +26,16 @@ const labels = (target: MenuTarget) =>
 const after = ({ change }: ChangeOption) => live.record(applyChanges(plan, [change], live))
 
 it('an event has options for its fault, message and node', () => {
-  const crash = [...timeline.entryKinds.keys()].findIndex(
+  const crashed = [...timeline.entryKinds.keys()].findIndex(
     (entry) => timeline.kind(entry) === 'crash',
   )
-  expect(labels({ type: 'event', entry: crash })).toEqual({
-    'crash n2 for 150 ms': ['It does not happen'],
+  expect(labels({ type: 'event', entry: crashed })).toEqual({
+    'at 400 ms crash n2 for 150 ms': ['It does not happen'],
     n2: ['It restarts'],
   })
   const flight = flights.find(
-    ({ status, from, to }) => status === 'delivered' && from === 0 && to === 2,
+    ({ status, from, to, duplicated }) =>
+      status === 'delivered' && from === 0 && to === 2 && !duplicated,
   )!
   expect(labels({ type: 'event', entry: flight.end })).toEqual({
     'n1 → n3 rumour': ['It is lost', 'It takes 100 ms longer', 'n1 → n3 is cut from here on'],
@@ -57,4 +61,49 @@ it('each option produces a different run', () => {
   expect(all.map(({ label }) => label)).toContain('It arrives')
   const hashes = all.map((offer) => after(offer).hash)
   expect(new Set([run.recording.hash, ...hashes]).size).toBe(1 + all.length)
+})
+
+/** The run as a page has it, without the identities of its objects. */
+function readBack(scenario: Scenario) {
+  const live = liveScenario(scenario, null)
+  const recording = deserialize(serialize(live.record(planOf(scenario, 4)))) as Recording
+  return createShownRun('original', recording, live)
+}
+
+it('a recording that was written and read has the same flights', () => {
+  expect(readBack(rumourWorld).flights).toEqual(flights)
+})
+
+it('a duplicated or damaged message can be made to arrive once and intact', () => {
+  const hit = [flights.find((it) => it.duplicated)!, flights.find((it) => it.status === 'damaged')!]
+  for (const flight of hit) {
+    const { options } = at({ type: 'flight', flight })[0]!
+    const { sent } = after(options.find(({ label }) => label === 'It arrives normally')!)
+    expect([sent.arrivals[flight.sent]!.length, sent.damage[flight.sent]]).toEqual([1, undefined])
+  }
+})
+
+it('every lost message can be made to arrive, or its fault be removed', () => {
+  const faults = [...rumourWorld.faults, atTime(ms(700), isolate('n3', { lasts: ms(100) }))]
+  const read = readBack({ ...rumourWorld, faults })
+  const reasons = new Set<string>()
+  for (const flight of read.flights.filter(({ status }) => status === 'lost')) {
+    reasons.add((read.timeline.detail(flight.end) as { reason: string }).reason)
+    const options = listChangeOptions(read, { type: 'flight', flight }).flatMap((it) => it.options)
+    expect(options.filter(({ label }) => /arrives|not happen/.test(label))).not.toEqual([])
+  }
+  expect([...reasons]).toEqual(expect.arrayContaining(['loss', 'partition', 'node down']))
+})
+
+it.each([
+  ['a conditional fault', { when: () => true, fault: crash('n3'), delay: ms(5) }],
+  ['a trigger', faultTrigger('crashes n3', { start: ms(5), onTimer: () => crash('n3') })],
+])('%s can be removed', (_, source) => {
+  const read = readBack({ ...rumourWorld, faults: [source] })
+  const [entry] = read.timeline.listEntries('crash')
+  const [{ label, change }] = listChangeOptions(read, { type: 'event', entry: entry! })[0]!
+    .options as [ChangeOption]
+  expect(label).toBe('It does not happen')
+  const branch = read.live!.record(applyChanges(read.recording.plan, [change], read.live!))
+  expect(createShownRun('branch', branch, null).timeline.listEntries('crash')).toEqual([])
 })
