@@ -1,4 +1,4 @@
-import { cpSync } from 'node:fs'
+import { cpSync, mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import { inCommandLine, measureCpuTime } from '../peers/programs.ts'
 import { commandLine, project } from '../project.ts'
@@ -24,20 +24,29 @@ export function measureUserRaftSeed(seeds: string): number {
   return (1e9 * measureCpuTime({ ...program, command }, count)) / count
 }
 
-/** CPU nanoseconds of `lightcone run` until it has reported a frequent bug, start-up included. */
+/** CPU nanoseconds of `lightcone run` until it has reported and saved a frequent bug, start-up included. */
 export function measureFirstFailure(flags: readonly string[]): number {
   const file = join(project, 'forgetful-raft.mjs')
   cpSync('bench/programs/forgetful-raft.mjs', file)
-  const command = createRunCommand(file, flags)
+  const command = createRunCommand(file, [
+    '--corpus',
+    mkdtempSync(join(project, 'corpus-')),
+    ...flags,
+  ])
   return 1e9 * measureCpuTime({ command, count: /, seed (\d+):/, exitCode: 1 }, 9)
 }
 
 /** CPU nanoseconds of `lightcone run` for 100 seeds of Raft that pass, without further runs. */
 export function measurePass(flags: readonly string[]): number {
-  const command = createRunCommand('raft/swarm-test', ['--strategy', 'random', ...flags])
+  const command = createRunCommand('raft/swarm-test', [
+    '--no-corpus',
+    '--strategy',
+    'random',
+    ...flags,
+  ])
   return 1e9 * measureCpuTime({ command, count: /(\d+) seeds/ }, 100)
 }
 
 function createRunCommand(scenario: string, flags: readonly string[]): string[] {
-  return [process.execPath, commandLine, 'run', scenario, '--jobs', '1', '--no-corpus', ...flags]
+  return [process.execPath, commandLine, 'run', scenario, '--jobs', '1', ...flags]
 }

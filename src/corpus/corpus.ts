@@ -205,6 +205,14 @@ export function writeFailure(path: string, failure: FailureRecord): void {
   writeFileAtomically(path, formatFailureJson(failure), 'a failure', tempPath)
 }
 
+/**
+ * Replaces a failure that this process has saved, unless its file has been changed or removed since.
+ * @throws UsageError if it cannot be written.
+ */
+export function updateFailure({ path, failure }: SavedFailure, updated: FailureRecord): void {
+  if (isFile(path) && readTextFile(path) === formatFailureJson(failure)) writeFailure(path, updated)
+}
+
 export function removeFailure(path: string): void {
   rmSync(path)
 }

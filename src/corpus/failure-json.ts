@@ -1,13 +1,14 @@
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { toJsonValue } from '../simulator/data/serialize.ts'
 import { withoutUndefined } from '../simulator/options/defaults.ts'
+import { withExactPlans } from '../simulator/simulation/scenario/plan-json.ts'
 
 /**
  * Formats a failure record as diff-friendly JSON, with one line per field, fault, operation and
  * pinned message (one with a fixed delivery) of its plan, the run's inputs.
  */
 export function formatFailureJson(failure: FailureRecord): string {
-  return `${formatJson(toJsonValue(failure), '', 0)}\n`
+  return `${formatJson(toJsonValue(failure, withExactPlans), '', 0)}\n`
 }
 
 /**

@@ -7,14 +7,15 @@ import {
   skipExcessOutages,
   skipLatePins,
 } from '../explore/regression/skipped-faults.ts'
+import { adaptNodes, dropIdleClients, hasProperty } from '../explore/replay/adapt-failure.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
-import { acceptsPlan, fitsScenario, replayWithOriginal } from '../explore/replay/original-plan.ts'
+import { acceptsPlan, replayWithOriginal } from '../explore/replay/original-plan.ts'
 import {
   extendFailure,
   isUnshrunkGuided,
   type Replay,
   type ReplayOutcome,
-  replay,
+  replayUnchanged,
 } from '../explore/replay/replay.ts'
 import { noteRun } from '../explore/replay/run-credentials.ts'
 import { equal } from '../simulator/data/equal.ts'
@@ -25,14 +26,11 @@ import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { isExpectedIn, selectVariant } from '../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../simulator/simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../simulator/simulation/simulation.ts'
+import { type CheckedFailure, isStillFailing } from './checked-failure.ts'
 import type { SavedFailure } from './corpus.ts'
 import { appendHostDifferences } from './host.ts'
-import {
-  describeRegion,
-  judgeRun,
-  type ReplayRegion,
-  replayWhereFound,
-} from './region/test-replay.ts'
+import { describeRegion, judgeRun, replayWhereFound } from './region/test-replay.ts'
+import { checkAgainstAllProperties } from './renamed-property.ts'
 
 /** The result of replaying a saved failure against the current code. */
 export interface SavedOutcome {
@@ -42,7 +40,7 @@ export interface SavedOutcome {
   readonly property: string
   /**
    * `reproduced`: it fails with the saved trace. `drifted`: it fails with a different trace.
-   * `unfit`: its saved inputs or property no longer matches the scenario. `undecided` also covers a
+   * `unfit`: its saved inputs no longer match the scenario. `undecided` also covers a
    * scenario that fails to load, a refused mistake in its code and a handler that never returns.
    */
   readonly outcome: ReplayOutcome | 'unfit'
@@ -61,19 +59,17 @@ export interface SavedOutcome {
   readonly skipped?: string
   /** Set if no handler throws, but the failure is that of an `assert` function. */
   readonly needsTest?: true
+  /** If it passes, a property that its plan violates all the same. Only `corpus prune` looks. */
+  readonly otherViolation?: string
+  /** For a failure that names another scenario, the file of the one in which it fails. */
+  readonly scenarioFile?: string
   /** True if the scenario expects this property to be violated. */
   readonly isExpected: boolean
 }
 
 export const assertionNote = 'failed an assert function of check(), which only its test evaluates'
 
-export interface CheckedFailure extends ReplayRegion {
-  readonly result: Replay
-  /** See `SavedOutcome`. */
-  readonly note: string | null
-  readonly stale?: string
-  readonly skipped?: string
-}
+type CheckedPlans = Omit<CheckedFailure, 'property'>
 
 interface CheckOptions extends SimulationOptions {
   /**
@@ -108,10 +104,26 @@ export function checkSavedFailure(
 
 function checkInCurrentRegion(
   scenario: Scenario,
-  failure: FailureRecord,
+  saved: FailureRecord,
   search: RegressionSearch | null,
   options: CheckOptions,
 ): CheckedFailure {
+  const failure = adaptNodes(scenario, saved, options)
+  const check = (record: FailureRecord, maySearch: boolean) => ({
+    ...checkPlans(scenario, record, maySearch ? search : null, options),
+    property: record.property,
+  })
+  return options.executeTest || hasProperty(scenario, failure)
+    ? check(failure, true)
+    : checkAgainstAllProperties(scenario, failure, check, options)
+}
+
+function checkPlans(
+  scenario: Scenario,
+  failure: FailureRecord,
+  search: RegressionSearch | null,
+  options: CheckOptions,
+): CheckedPlans {
   const withinBudgets = skipExcessOutages(scenario, failure)
   const record = withinBudgets?.failure ?? failure
   const reasons = withinBudgets ? [withinBudgets.reason] : []
@@ -133,7 +145,7 @@ function isAllowed(scenario: Scenario, plan: Plan): boolean {
 }
 
 /** A failure that lacks one of its faults is not also called stale, which would fail a strict test. */
-function explainSkip(checked: CheckedFailure, reason: string | undefined): CheckedFailure {
+function explainSkip(checked: CheckedPlans, reason: string | undefined): CheckedPlans {
   if (reason === undefined) return checked
   const { result, note } = checked
   if (result.outcome === 'passes')
@@ -170,7 +182,7 @@ function replayAndSearch(
   search: RegressionSearch | null,
   replayRecord: (record: FailureRecord) => Replay,
   { executeTest }: CheckOptions,
-): CheckedFailure {
+): CheckedPlans {
   const replayed = replayWithOriginal(
     scenario,
     failure,
@@ -204,7 +216,7 @@ function replayProperty(
     ({ name, type }) => name !== record.property && (type === 'always' || type === 'history'),
   )
   // Shared memory could hide the bug.
-  const result = replay(scenario, record, { ...options, messages: 'checked' })
+  const result = replayUnchanged(scenario, record, { ...options, messages: 'checked' })
   const { plan } = record
   if (result.outcome !== 'passes' || others.length === 0) return result
   const drawn = restoreDrawnPlan(scenario, plan)
@@ -256,33 +268,45 @@ export function replaySaved(
   options: SimulationOptions = {},
   search = new RegressionSearch(scenario, options),
 ): SavedOutcome {
-  const { property, scenario: name } = failure
-  const common = { path, scenario: name, property }
-  const fits = fitsScenario(scenario, failure)
-  const isExpected = fits && isExpectedIn(scenario, failure.plan, property)
   try {
-    const { result, note, stale, skipped } = checkSavedFailure(scenario, failure, search, options)
-    const { outcome, run } = result
-    const violation = run.violations.find((it) => it.property === property)
-    const message =
-      outcome === 'undecided' ? describeUndecidedReplay(run) : (violation?.message ?? null)
-    if (violation) noteRun(scenario, run)
-    const origin = violation?.origin
-    return {
-      ...common,
-      outcome,
-      message,
-      ...(origin !== undefined && { origin }),
-      ...(note !== null && { note }),
-      ...(stale !== undefined && { stale }),
-      ...(skipped !== undefined && { skipped }),
-      ...(failure.failsAssertion && outcome === 'passes' && { needsTest: true }),
-      isExpected,
-    }
+    const checked = checkSavedFailure(scenario, failure, search, options)
+    return toSavedOutcome(scenario, { path, failure }, checked)
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
-    const outcome = fits ? 'undecided' : 'unfit'
-    return { ...common, outcome, message: error.message, isExpected }
+    const outcome = hasFittingPlan(scenario, failure) ? 'undecided' : 'unfit'
+    return createInconclusiveOutcome({ path, failure }, outcome, error)
+  }
+}
+
+/** If so, an error in the replay is a mistake in the code. */
+export function hasFittingPlan(scenario: Scenario, failure: FailureRecord): boolean {
+  return acceptsPlan(scenario, dropIdleClients(scenario, failure).plan)
+}
+
+export const unfitAdvice =
+  'If you have renamed a node, rename it in the file too. If the scenario can no longer have this run, delete the file.'
+
+export function toSavedOutcome(
+  scenario: Scenario,
+  { path, failure }: SavedFailure,
+  { result: { outcome, run }, property: checked, note, stale, skipped }: CheckedFailure,
+): SavedOutcome {
+  const violation = run.violations.find((it) => it.property === checked)
+  const property = violation?.property ?? failure.property
+  if (violation) noteRun(scenario, run)
+  const origin = violation?.origin
+  return {
+    path,
+    scenario: failure.scenario,
+    property,
+    outcome,
+    message: outcome === 'undecided' ? describeUndecidedReplay(run) : (violation?.message ?? null),
+    ...(origin !== undefined && { origin }),
+    ...(note !== null && { note }),
+    ...(stale !== undefined && { stale }),
+    ...(skipped !== undefined && { skipped }),
+    ...(failure.failsAssertion && outcome === 'passes' && { needsTest: true }),
+    isExpected: isExpectedIn(scenario, failure.plan, property),
   }
 }
 
@@ -290,17 +314,13 @@ export function replaySaved(
 export function createInconclusiveOutcome(
   { path, failure: { scenario, property } }: SavedFailure,
   outcome: 'unfit' | 'undecided',
-  { message }: UsageError,
+  { message }: Pick<UsageError, 'message'>,
 ): SavedOutcome {
   return { path, scenario, property, outcome, message, isExpected: false }
 }
 
 export function isInconclusive({ outcome }: SavedOutcome): boolean {
   return outcome === 'unfit' || outcome === 'undecided'
-}
-
-export function isStillFailing({ outcome }: Pick<SavedOutcome, 'outcome'>): boolean {
-  return outcome === 'reproduced' || outcome === 'drifted'
 }
 
 /** Returns true if a violation that the scenario does not expect still occurs. */

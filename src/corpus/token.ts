@@ -9,6 +9,7 @@ import { deserialize, serialize } from '../simulator/data/serialize.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { hashText } from '../simulator/kernel/text-hash.ts'
 import { withoutUndefined } from '../simulator/options/defaults.ts'
+import { withExactPlans } from '../simulator/simulation/scenario/plan-json.ts'
 
 const prefix = 'lc1_'
 const checksumLength = 6
@@ -51,7 +52,7 @@ export function encodeToken({
     if (Object.keys(optionalFields).length > 0) fields.push(optionalFields)
   }
   if (failsAssertion) fields.push(true)
-  const body = Buffer.from(serialize(fields)).toString('base64url')
+  const body = Buffer.from(serialize(fields, withExactPlans)).toString('base64url')
   return `${prefix}${body}${computeChecksum(body)}`
 }
 
@@ -81,7 +82,7 @@ export function parseToken(token: string): FailureRecord {
     ...(trail.length > 0 && { trail: { events, every, hashes } }),
     ...(failsAssertion && { failsAssertion }),
   }
-  return parseFailure(serialize(record), 'the token')
+  return parseFailure(serialize(record, withExactPlans), 'the token')
 }
 
 function computeChecksum(body: string): string {

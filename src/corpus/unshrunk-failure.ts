@@ -9,17 +9,21 @@ import { corpusPath, locateFailure, saveFailure, writeFailure } from './corpus.t
 import { formatFailureJson } from './failure-json.ts'
 
 export class UnshrunkFailure {
-  /** `undefined` if it could not be saved. `replace` tries again, and throws the error. */
-  readonly path: string | undefined
+  /** `undefined` unless it was saved. `replace` tries again, and throws the error. */
+  path: string | undefined
   private readonly folder: string
   /** `undefined` unless this object created the file. */
-  private readonly writtenText: string | undefined
+  private writtenText: string | undefined
 
-  /** Saves a failure in a corpus. */
-  constructor(folder: string, failure: FailureRecord) {
+  /** @param folder The corpus. */
+  constructor(folder: string) {
     this.folder = folder
+  }
+
+  /** Saves the failure as it was found. */
+  save(failure: FailureRecord): void {
     try {
-      const { path, isNew } = saveFailure(folder, failure)
+      const { path, isNew } = saveFailure(this.folder, failure)
       this.path = path
       if (isNew) this.writtenText = formatFailureJson(failure)
     } catch (error) {

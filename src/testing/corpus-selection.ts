@@ -14,7 +14,7 @@ import {
   type SavedFailure,
   type UnreadableFile,
 } from '../corpus/corpus.ts'
-import { readDebuggedFailure } from '../corpus/inline-failure.ts'
+import { formatTestCommand, readDebuggedFailure } from '../corpus/inline-failure.ts'
 import { findScenarioFile, formatPath, isFolder, projectFolder } from '../corpus/project.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { findExportedScenarios } from './exported-scenarios.ts'
@@ -26,8 +26,10 @@ export interface SelectedFailure extends SavedFailure {
   readonly isCertain: boolean
   /** Set if the environment names it, for a debugger. */
   readonly isRequested?: true
-  /** The default export of the scenario file that the failure names, if that file is loaded. */
-  readonly exported: Scenario | undefined
+  /** Whether the scenario file that it names has gone. */
+  readonly isOrphaned: boolean
+  /** The default export of that file if it is loaded, and otherwise the test's whole scenario. */
+  readonly declared: Scenario
 }
 
 interface Selection {
@@ -56,7 +58,8 @@ export function selectSavedFailures(
       ...requested,
       isCertain: false,
       isRequested: true,
-      exported: undefined,
+      isOrphaned: false,
+      declared: location.declared,
     })
   if (corpus === false) return { saved, unreadable }
   const allRoots = listProjectRoots(location)
@@ -95,7 +98,10 @@ export function selectSavedFailures(
     const contents = readCorpus(folder)
     for (const entry of contents.saved) {
       const { path, isCertain, isSelected } = classify(entry.failure.scenario)
-      if (isSelected) saved.push({ ...entry, isCertain, exported: loaded.get(path ?? '') })
+      // Inline tests have no scenario file.
+      const isOrphaned = path === undefined && formatTestCommand(entry.failure, '') === null
+      const declared = loaded.get(path ?? '') ?? location.declared
+      if (isSelected) saved.push({ ...entry, isCertain, isOrphaned, declared })
     }
     // An unreadable file can be attributed only by its folder, and may not be a saved failure at
     // all.

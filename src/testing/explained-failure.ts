@@ -4,7 +4,7 @@ import { createReplayArgument, tokenLengthMax } from '../corpus/replay-argument.
 import { formatCommand } from '../corpus/shell-command.ts'
 import { encodeTokenWithOriginal } from '../corpus/token-original.ts'
 import { listSections } from '../explore/explain/explanation-text.ts'
-import { addSchedule } from '../explore/regression/record-schedule.ts'
+import { addScheduleAndSteps } from '../explore/regression/record-schedule.ts'
 import { createRecordFromExplanation } from '../explore/replay/create-failure-record.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import { createRunCache, type RunCache } from '../explore/shrink/run-cache.ts'
@@ -92,7 +92,7 @@ export function explainFailure(
     text(palette = plainPalette, replayed) {
       const sections = listSections(explanation, full).toSpliced(1, 0, found ?? '')
       const published = publisher.publish(record, { scenario, explanation }, sections)
-      const { paragraphs, link, problems, saved = replayed } = published
+      const { paragraphs, link, problems, isStorable, saved = replayed } = published
       const isRepeatable = budget === undefined && (saved !== undefined || !failing.isRandom)
       const report = [
         ...paragraphs,
@@ -103,7 +103,9 @@ export function explainFailure(
         ...problems,
         ...(saved
           ? [formatReplayCommand([saved.path, saved.scenarioFile ?? []].flat(), file)]
-          : formatReplayHints(failing, record, publisher.getCache(property))),
+          : isStorable
+            ? formatReplayHints(failing, record, publisher.getCache(property))
+            : []),
       ]
       return colorize(addHiddenValuesNote(report.filter(Boolean).join('\n\n')), palette)
     },
@@ -118,7 +120,7 @@ function formatReplayHints(
   const { property } = record
   const token = encodeTokenWithOriginal(scenario, record, tokenLengthMax)
   const target = createReplayArgument(token, projectFolder(), () =>
-    addSchedule(scenario, record, cache),
+    addScheduleAndSteps(scenario, record, cache),
   )
   const command = file === null ? [target, placeholderFileName] : [target]
   const needsFile = target !== token

@@ -7,12 +7,13 @@ import { basename, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { digest } from '../compiler/files.ts'
 import { getReportFolder } from '../corpus/project.ts'
+import { findStorageProblem } from '../corpus/read-back.ts'
 import { UnshrunkFailure } from '../corpus/unshrunk-failure.ts'
 import { version } from '../corpus/version.ts'
 import { CredentialFilter } from '../credentials/credential-filter.ts'
 import type { Explanation } from '../explore/explain/explain.ts'
 import { type Recording, recordRun } from '../explore/recording/recording.ts'
-import { addSchedule } from '../explore/regression/record-schedule.ts'
+import { addSchedule, addSteps } from '../explore/regression/record-schedule.ts'
 import {
   type FailureSource,
   type RecordedFailure,
@@ -57,6 +58,8 @@ interface Publication {
   readonly saved: SavedFile | undefined
   /** Says why the failure was not saved, if that was tried. */
   readonly problems: string[]
+  /** False if no file or token would repeat it. */
+  readonly isStorable: boolean
   /** The line that links to the page, or says why there is none. */
   readonly link: string
 }
@@ -75,9 +78,12 @@ export class FailurePublisher {
   readonly filter: CredentialFilter
   private readonly cache: RunCache | undefined
   private readonly scenario: Scenario
+  private readonly failsAssertion: ((plan: Plan) => boolean) | undefined
   private unshrunk: UnshrunkFailure | undefined
 
-  constructor(scenario: Scenario, cache?: RunCache) {
+  /** @param failsAssertion Evaluates the test's `assert` function. */
+  constructor(scenario: Scenario, cache?: RunCache, failsAssertion?: (plan: Plan) => boolean) {
+    this.failsAssertion = failsAssertion
     this.scenario = scenario
     this.cache = cache
     this.filter = new CredentialFilter(scenario)
@@ -100,7 +106,11 @@ export class FailurePublisher {
     corpus?: string,
     finding?: string,
   ): void {
-    if (corpus !== undefined) this.unshrunk = new UnshrunkFailure(corpus, this.addSchedule(record))
+    if (corpus !== undefined) {
+      this.unshrunk = new UnshrunkFailure(corpus)
+      // The steps come with the shrunk failure. Finding them takes time, and may not end.
+      if (this.findStorageProblem(record) === null) this.unshrunk.save(this.addSchedule(record))
+    }
     const { scenario, filter, unshrunk } = this
     const hidden = filter.hide({ violation: { property: record.property, message }, finding })
     announceFailure(scenario.title, hidden.violation, {
@@ -136,14 +146,25 @@ export class FailurePublisher {
     return { ...stored, link, paragraphs: this.filter.hide([...paragraphs]) }
   }
 
-  private save(record: FailureRecord): Pick<Publication, 'saved' | 'problems'> {
-    const { unshrunk } = this
-    try {
-      return { saved: unshrunk?.replace(this.addSchedule(record)), problems: [] }
-    } catch (error) {
-      const outcome = unshrunk!.path ? `remains unshrunk in ${unshrunk!.path}` : 'was not saved'
-      return { saved: undefined, problems: [`The failure ${outcome}: ${getErrorMessage(error)}`] }
+  private save(record: FailureRecord): Pick<Publication, 'saved' | 'problems' | 'isStorable'> {
+    const { unshrunk, scenario } = this
+    const reportProblem = (text: string, isStorable: boolean) => {
+      const outcome = unshrunk?.path ? `remains unshrunk in ${unshrunk.path}` : 'was not saved'
+      return { saved: undefined, problems: [`The failure ${outcome}: ${text}`], isStorable }
     }
+    const problem = this.findStorageProblem(record)
+    if (problem !== null) return reportProblem(problem, false)
+    const complete = () =>
+      record.failsAssertion ? record : addSteps(scenario, this.addSchedule(record))
+    try {
+      return { saved: unshrunk?.replace(complete()), problems: [], isStorable: true }
+    } catch (error) {
+      return reportProblem(getErrorMessage(error), true)
+    }
+  }
+
+  private findStorageProblem(record: FailureRecord): string | null {
+    return findStorageProblem(this.scenario, record, { failsAssertion: this.failsAssertion })
   }
 
   private writePage({ property, hash, ...record }: FailureRecord, page: Page): string {

@@ -1,22 +1,20 @@
 // Replays saved failures in tests. Each has a plan (the run's inputs), and they are kept in a
 // folder called the corpus.
 
+import type { CheckedFailure } from '../corpus/checked-failure.ts'
 import { formatPath } from '../corpus/project.ts'
 import { withRegion } from '../corpus/region/region.ts'
 import { describeRegionDoubt, type ReplayRegion } from '../corpus/region/test-replay.ts'
-import { checkSavedFailure } from '../corpus/replay-saved.ts'
-import { formatCommand, toOperand } from '../corpus/shell-command.ts'
+import { checkSavedFailure, hasFittingPlan, unfitAdvice } from '../corpus/replay-saved.ts'
+import { toOperand } from '../corpus/shell-command.ts'
 import { describeSkippedFault } from '../corpus/skipped-fault.ts'
 import { describeStaleFailure } from '../corpus/stale-failure.ts'
-import { allowedFaults } from '../explore/batch.ts'
+import { checkTentatively } from '../corpus/tentative-replay.ts'
 import { RegressionSearch } from '../explore/regression/regression-search.ts'
+import { hasProperty } from '../explore/replay/adapt-failure.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
-import { fitsScenario } from '../explore/replay/original-plan.ts'
-import { restrictToFailure } from '../explore/replay/replay.ts'
-import { faultLabel } from '../simulator/faults/label.ts'
 import type { Diagnostic } from '../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
-import { SharingError } from '../simulator/simulation/isolation/object-contents.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { contradictsFixedParameters, isExpectedIn } from '../simulator/simulation/scenario/swarm.ts'
@@ -30,6 +28,8 @@ import type { ScenarioLocation } from './scenario-file.ts'
 /** The result of replaying a saved failure. */
 export interface ReplayedPlan extends ReplayRegion {
   readonly run: Run
+  /** The property that was checked. It is another one if the saved one has gone. */
+  readonly property: string
   /** Whether the property held in the replay. */
   readonly finding: PropertyOutcome
   /** Says which run fails, unless both the shrunk plan and the original do. */
@@ -49,7 +49,10 @@ export function replaySavedFailure(
   saved: FailureRecord,
   search: RegressionSearch | null = null,
 ): ReplayedPlan {
-  const { result, ...rest } = checkSavedFailure(scenario, saved, search)
+  return toReplayedPlan(checkSavedFailure(scenario, saved, search))
+}
+
+function toReplayedPlan({ result, ...rest }: CheckedFailure): ReplayedPlan {
   return { run: result.run, finding: getPropertyOutcome(result.run), ...rest }
 }
 
@@ -87,15 +90,10 @@ export function findFailingSavedFailure(
     if (contradictsFixedParameters(scenario, failure.plan)) continue
     let replayed: ReplayedPlan | null
     try {
-      replayed = isCertain
-        ? replayOwn(scenario, selected, search)
-        : replayTentatively(scenario, failure)
+      replayed = replaySelected(scenario, selected, search)
     } catch (error) {
       if (!(error instanceof UsageError)) throw error
-      if (!isCertain && !(error instanceof SharingError)) continue
-      const advice = fitsScenario(scenario, failure)
-        ? ''
-        : `\nTo remove saved failures that do not fit their scenario any more:\n  ${formatCommand('corpus', 'prune')}`
+      const advice = hasFittingPlan(scenario, failure) ? '' : `\n${unfitAdvice}`
       return { message: `The saved failure ${path} cannot be replayed: ${error.message}${advice}` }
     }
     if (replayed?.stale) diagnostics.push(describeStaleFailure(path, replayed.stale))
@@ -127,53 +125,21 @@ export function findFailingSavedFailure(
 }
 
 /**
- * Replays a failure that is known to belong to this scenario; `null` if it does not concern this
- * test. `exported` is the scenario as its file exports it.
- * @throws UsageError if the plan does not fit, or if its property was renamed or removed.
+ * Returns `null` if the failure does not concern this test.
+ * @throws UsageError if it belongs to this scenario, but its plan does not fit.
  */
-function replayOwn(
+function replaySelected(
   scenario: Scenario,
-  { failure, exported }: SelectedFailure,
+  { failure, isCertain, isOrphaned, declared }: SelectedFailure,
   search: RegressionSearch,
 ): ReplayedPlan | null {
-  if (isUnderTest(scenario, failure)) {
-    const replayed = replaySavedFailure(scenario, failure, search)
-    return exported !== undefined && lacksAddedNode(scenario, exported, replayed) ? null : replayed
-  }
-  // Throws if the property no longer exists.
-  if (exported !== undefined) restrictToFailure(exported, failure)
-  return null
-}
-
-/**
- * Whether a replay failed only because a handler named a node that `scenario` has in addition to
- * `exported`, as after `withParameters`. A shrunk plan lists its nodes, so it leaves that one out.
- */
-function lacksAddedNode(scenario: Scenario, exported: Scenario, { run }: ReplayedPlan): boolean {
-  return (
-    run.violations.length > 0 &&
-    run.violations.every(
-      ({ unknownNode: name }) =>
-        name !== undefined && name in scenario.nodes && !(name in exported.nodes),
-    )
-  )
-}
-
-/**
- * Replays a failure that may belong to another scenario. It counts only if it violates the same
- * property, and either this scenario allows its faults or the trace hash matches.
- */
-function replayTentatively(scenario: Scenario, failure: FailureRecord): ReplayedPlan | null {
-  if (!isUnderTest(scenario, failure)) return null
-  const allowed = [...allowedFaults(scenario)]
-  // Shrinking turns these faults into the loss or the delay of single messages.
-  if (allowed.some((label) => /^(?:partition|degrade|clog)/.test(label)))
-    allowed.push('loss', 'delay')
-  const isPossible = failure.plan.faults.every(({ fault }) => allowed.includes(faultLabel(fault)))
-  const replayed = replaySavedFailure(scenario, failure)
-  const { violations, hash } = replayed.run
-  const failsAgain = violations.some(({ property }) => property === failure.property)
-  return failsAgain && (isPossible || hash === failure.hash) ? replayed : null
+  const hasLostProperty = (isCertain || isOrphaned) && !hasProperty(declared, failure)
+  if (!isUnderTest(scenario, failure) && !hasLostProperty) return null
+  const checked = isCertain
+    ? checkSavedFailure(scenario, failure, search)
+    : checkTentatively(scenario, failure, isOrphaned ? search : null)
+  if (checked === null || isExpectedIn(scenario, failure.plan, checked.property)) return null
+  return toReplayedPlan(checked)
 }
 
 function isUnderTest(scenario: Scenario, { plan, property }: FailureRecord): boolean {

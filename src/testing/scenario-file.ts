@@ -25,6 +25,8 @@ export interface ScenarioLocation extends ScenarioHints {
   readonly name: string | null
   /** The real paths of the files that export it by default. */
   readonly paths: readonly string[]
+  /** The scenario with all its properties, of which a test may check only one. */
+  readonly declared: Scenario
 }
 
 /**
@@ -35,11 +37,12 @@ export interface ScenarioLocation extends ScenarioHints {
 export function locateScenario(scenario: Scenario, hints: ScenarioHints): ScenarioLocation {
   const { file, test } = hints
   const loaded = searchLoadedModules(scenario)
-  if (file !== undefined) return { ...hints, name: getScenarioName(file), paths: loaded }
+  const common = { ...hints, declared: scenario }
+  if (file !== undefined) return { ...common, name: getScenarioName(file), paths: loaded }
   const paths = loaded.length > 0 ? loaded : searchSourceText(scenario, test)
   const path =
     paths.find((candidate) => getNameWithin(scenarioFolder(), candidate) !== null) ?? paths[0]
-  return { ...hints, name: path === undefined ? null : getScenarioName(path), paths }
+  return { ...common, name: path === undefined ? null : getScenarioName(path), paths }
 }
 
 /**

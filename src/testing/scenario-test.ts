@@ -1,15 +1,16 @@
 // A test of a whole scenario: its saved failures, then a campaign.
 
-import { saveFailure } from '../corpus/corpus.ts'
+import { saveFailure, updateFailure } from '../corpus/corpus.ts'
 import { createFailureSource } from '../corpus/host.ts'
 import { readRequestedFailure } from '../corpus/inline-failure.ts'
 import { defaultCorpusFolder } from '../corpus/project.ts'
+import { findStorageProblem } from '../corpus/read-back.ts'
 import { withRegion } from '../corpus/region/region.ts'
 import type { Batch } from '../explore/batch.ts'
 import { type CampaignPolicy, type CampaignResult, runCampaign } from '../explore/campaign.ts'
 import type { DistinctFailure } from '../explore/distinct-failures.ts'
 import { describeReasons, formatSeedCount } from '../explore/reason-text.ts'
-import { addSchedule } from '../explore/regression/record-schedule.ts'
+import { addSchedule, addSteps } from '../explore/regression/record-schedule.ts'
 import { createFailureRecord } from '../explore/replay/create-failure-record.ts'
 import { isShrunkPlan } from '../explore/replay/failure-record.ts'
 import { formatRunName } from '../explore/run-name.ts'
@@ -183,11 +184,20 @@ function reportFailures(
     }
   const publisher = announcePlan(failing, corpus)
   const source = createFailureSource(location.name!)
-  for (const { runs, violation } of failures.slice(1)) {
-    const other = createFailureRecord(scenario, runs[0]!.plan, violation.property, source)
-    saveFailure(corpus, addSchedule(scenario, other))
-  }
-  const report = explainFailure(failing, options, publisher).text()
+  const problems: string[] = []
+  const further = unexplained.flatMap(({ runs, violation }: DistinctFailure) => {
+    const record = createFailureRecord(scenario, runs[0]!.plan, violation.property, source)
+    const problem = findStorageProblem(scenario, record)
+    if (problem !== null) {
+      problems.push(`The failure of ${formatRunName(record.plan.seed)} was not saved: ${problem}`)
+      return []
+    }
+    const failure = addSchedule(scenario, record)
+    const { path, isNew } = saveFailure(corpus, failure)
+    return isNew ? { path, failure } : []
+  })
+  const report = [explainFailure(failing, options, publisher).text(), ...problems].join('\n\n')
+  for (const saved of further) updateFailure(saved, addSteps(scenario, saved.failure))
   return { verdict: 'violated', text: (palette) => colorize(report, palette) }
 }
 

@@ -1,7 +1,12 @@
+import { isDeepStrictEqual } from 'node:util'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { formatFailureJson } from '../../src/corpus/failure-json.ts'
-import { type FailureRecord, failureFormat } from '../../src/explore/replay/failure-record.ts'
+import {
+  type FailureRecord,
+  failureFormat,
+  parseFailure,
+} from '../../src/explore/replay/failure-record.ts'
 
 const failure: FailureRecord = {
   format: failureFormat,
@@ -62,7 +67,8 @@ describe('formatFailureJson', () => {
     fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.array(fc.jsonValue())), (operations) => {
         const record = { ...failure, plan: { ...failure.plan, operations } }
-        expect(JSON.parse(formatFailureJson(record))).toEqual(JSON.parse(JSON.stringify(record)))
+        const { plan } = parseFailure(formatFailureJson(record), 'the file')
+        expect(isDeepStrictEqual(plan.operations, operations)).toBe(true)
       }),
     )
   })

@@ -102,20 +102,13 @@ describe('a saved failure', () => {
     expect(replaySaved(pair, { ...saved, failure: record }).outcome).toBe('drifted')
   })
 
-  it('is unfit, and never expected, if its property or nodes no longer exist', () => {
-    const without = replaySaved({ ...held, holds: [] }, saved)
-    expect(without).toMatchObject({
-      outcome: 'unfit',
-      message: expect.stringContaining(
-        `to have the property '${property}' that the failure violates`,
-      ),
-    })
+  it('is unfit, and never expected, if its nodes no longer exist', () => {
     const strangers = { ...saved, failure: { ...failure, plan: { ...plan, nodes: ['x1'] } } }
     expect(replaySaved(held, strangers)).toMatchObject({
       outcome: 'unfit',
       message: expect.stringContaining("got 'x1'"),
     })
-    expect(hasExpectedOutcome(without)).toBe(false)
+    expect(hasExpectedOutcome(replaySaved(forgetfulVoters, strangers))).toBe(false)
   })
 })
 
@@ -266,11 +259,10 @@ describe('a saved failure whose code has a refused mistake', () => {
       })
   })
 
-  it('is undecided, and so not pruned, if its predicate throws', () => {
+  it('is undecided if its predicate throws', () => {
     expect(replayOn(createScenario(structuredClone, ([a]) => a.typo.length)).outcome).toBe(
       'undecided',
     )
-    expect(replayOn(copying, { property: 'renamed' }).outcome).toBe('unfit')
     const pins = [{ from: 'n1', to: 'renamed', nth: 1, arrivals: [] }]
     expect(replayOn(copying, { plan: { ...record.plan, pins } }).outcome).toBe('unfit')
   })

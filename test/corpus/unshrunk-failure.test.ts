@@ -26,6 +26,12 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }))
 const listFailures = () => readCorpus(folder).saved.map(({ failure }) => failure)
 
+function saveUnshrunk(): UnshrunkFailure {
+  const unshrunk = new UnshrunkFailure(folder)
+  unshrunk.save(found)
+  return unshrunk
+}
+
 describe.each([
   ['another run', 'fedcba9876543210'],
   ['the same run', found.hash],
@@ -33,7 +39,7 @@ describe.each([
   const shrunk = { ...found, hash, plan: { ...found.plan, conditions: [] }, original: found.plan }
 
   it('replaces the unshrunk one', () => {
-    const unshrunk = new UnshrunkFailure(folder, found)
+    const unshrunk = saveUnshrunk()
     expect(listFailures()).toEqual([found])
     expect(unshrunk.replace(shrunk).isNew).toBe(true)
     expect(listFailures()).toEqual([shrunk])
@@ -41,12 +47,12 @@ describe.each([
 
   it('leaves a file that existed before', () => {
     saveFailure(folder, found)
-    new UnshrunkFailure(folder, found).replace(shrunk)
+    saveUnshrunk().replace(shrunk)
     expect(listFailures()).toContainEqual(found)
   })
 
   it.each(['\n', 'not JSON'])('leaves a file to which %j was added meanwhile', (addition) => {
-    const unshrunk = new UnshrunkFailure(folder, found)
+    const unshrunk = saveUnshrunk()
     appendFileSync(unshrunk.path, addition)
     const edited = readFileSync(unshrunk.path, 'utf8')
     unshrunk.replace(shrunk)
@@ -54,21 +60,21 @@ describe.each([
   })
 
   it('is saved although the unshrunk one was deleted', () => {
-    const unshrunk = new UnshrunkFailure(folder, found)
+    const unshrunk = saveUnshrunk()
     rmSync(unshrunk.path)
     unshrunk.replace(shrunk)
     expect(listFailures()).toEqual([shrunk])
   })
 
   it('is saved once by two tests that found it together', () => {
-    const both = [new UnshrunkFailure(folder, found), new UnshrunkFailure(folder, found)]
+    const both = [saveUnshrunk(), saveUnshrunk()]
     for (const unshrunk of both.reverse()) unshrunk.replace(shrunk)
     expect(listFailures()).toEqual([shrunk])
   })
 })
 
 it('the unshrunk failure remains if the shrunk one cannot be written', () => {
-  const unshrunk = new UnshrunkFailure(folder, found)
+  const unshrunk = saveUnshrunk()
   writeFileSync(join(folder, 'file'), '')
   expect(() => unshrunk.replace({ ...found, scenario: 'file' })).toThrow(UsageError)
   expect(listFailures()).toEqual([found])

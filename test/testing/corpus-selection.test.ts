@@ -140,9 +140,9 @@ describe('a saved failure is replayed', () => {
   })
 })
 
-describe('a saved failure that cannot be replayed fails the test', () => {
+describe('a saved failure that no longer fits fails the test', () => {
   it.each([
-    ['a renamed property', '"never 7"', '"never seven"', /'never seven'[\s\S]*corpus prune$/],
+    ['a renamed property', '"never 7"', '"never seven"', /never 7[\s\S]*all properties/],
     [
       'a merge conflict',
       '{\n',

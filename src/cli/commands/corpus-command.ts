@@ -15,6 +15,7 @@ import {
   hasExpectedOutcome,
   isInconclusive,
   type SavedOutcome,
+  unfitAdvice,
 } from '../../corpus/replay-saved.ts'
 import { replaySavedFailures } from '../../runner/campaign/saved-failures.ts'
 import {
@@ -61,10 +62,10 @@ export async function corpusListCommand(options: CorpusCommandOptions): Promise<
   return corpus.unreadable.length > 0 ? exitCodes.usage : exitCodes.ok
 }
 
-/** `lightcone corpus prune`: removes duplicates and failures that can no longer be replayed. */
+/** `lightcone corpus prune`: removes duplicates, and on request failures that violate nothing. */
 export async function corpusPruneCommand(options: PruneOptions): Promise<ExitCode> {
   const corpus = readCorpus(options.corpus)
-  const rows = await replayCorpus(corpus, options)
+  const rows = await replayCorpus(corpus, options, options.passing)
   const duplicates = new Set(listDuplicates(corpus.saved))
   let removed = 0
   for (const { outcome, saved } of rows) {
@@ -76,11 +77,12 @@ export async function corpusPruneCommand(options: PruneOptions): Promise<ExitCod
       continue
     }
     const reason = duplicates.has(saved) ? 'it is saved twice' : findRemovalReason(outcome, options)
-    if (reason === null) continue
+    const obstacle = reason === null ? describeRemovalObstacle(outcome) : null
+    if (reason === null && obstacle === null) continue
     // It may have been replayed against the wrong file.
-    const ambiguity = describeAmbiguousName(outcome.scenario)
-    if (ambiguity !== null) {
-      console.error(`Kept ${saved.path}: ${ambiguity}`)
+    const doubt = describeAmbiguousName(outcome.scenario) ?? obstacle
+    if (doubt !== null) {
+      console.error(`Kept ${saved.path}: ${doubt}`)
       continue
     }
     removed++
@@ -96,12 +98,20 @@ export async function corpusPruneCommand(options: PruneOptions): Promise<ExitCod
 }
 
 function findRemovalReason(
-  { outcome, message, property, stale, needsTest }: SavedOutcome,
+  { outcome, property, stale, needsTest, otherViolation }: SavedOutcome,
   { passing }: PruneOptions,
 ): string | null {
-  if (outcome === 'unfit') return message
-  if (!passing || outcome !== 'passes' || needsTest) return null
+  if (!passing || outcome !== 'passes' || needsTest || otherViolation !== undefined) return null
   return stale ? 'it is stale' : `'${property}' holds`
+}
+
+function describeRemovalObstacle({
+  outcome,
+  message,
+  otherViolation,
+}: SavedOutcome): string | null {
+  if (outcome === 'unfit') return `it cannot be replayed. ${message} ${unfitAdvice}`
+  return otherViolation === undefined ? null : `its plan violates '${otherViolation}'.`
 }
 
 interface Row {
@@ -116,11 +126,20 @@ interface Row {
 }
 
 /** Replays every saved failure. Rows are sorted by path. */
-async function replayCorpus({ saved }: Corpus, { stall }: CorpusCommandOptions): Promise<Row[]> {
+async function replayCorpus(
+  { saved }: Corpus,
+  { stall }: CorpusCommandOptions,
+  checksAllProperties = false,
+): Promise<Row[]> {
   const byScenario = groupBy(saved, ({ failure }) => failure.scenario)
   const rows: Row[] = []
   for (const [name, entries] of byScenario) {
-    const outcomes = await replayScenarioFailures(name, entries, parseTime(stall) / 1000)
+    const outcomes = await replayScenarioFailures(
+      name,
+      entries,
+      parseTime(stall) / 1000,
+      checksAllProperties,
+    )
     for (const [index, entry] of entries.entries()) {
       const outcome = outcomes[index]!
       const { plan, scenario, property } = entry.failure
@@ -154,6 +173,7 @@ async function replayScenarioFailures(
   name: string,
   saved: readonly SavedFailure[],
   stallTimeoutMs: number,
+  checksAllProperties: boolean,
 ): Promise<readonly SavedOutcome[]> {
   let file: ScenarioFile
   const failAll = (outcome: 'unfit' | 'undecided', error: unknown) => {
@@ -170,9 +190,9 @@ async function replayScenarioFailures(
       { file, scenario: await loadScenario(file) },
       saved,
       stallTimeoutMs,
+      checksAllProperties,
     )
   } catch (error) {
-    // The scenario may be broken only temporarily, so its saved failures must not be pruned.
     return failAll('undecided', error)
   }
 }

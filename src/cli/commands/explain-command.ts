@@ -1,4 +1,9 @@
-import { isReplacedBy, locateFailure, removeFailure, saveFailure } from '../../corpus/corpus.ts'
+import {
+  isReplacedBy,
+  locateFailure,
+  removeFailure,
+  type saveFailure,
+} from '../../corpus/corpus.ts'
 import { appendHostDifferences, createFailureSource } from '../../corpus/host.ts'
 import { formatWithVariables } from '../../corpus/inline-failure.ts'
 import { createReplayArgument, tokenLengthMax } from '../../corpus/replay-argument.ts'
@@ -9,7 +14,6 @@ import { isToken } from '../../corpus/token.ts'
 import { encodeTokenWithOriginal, expandToken } from '../../corpus/token-original.ts'
 import { UnshrunkFailure } from '../../corpus/unshrunk-failure.ts'
 import { explanationText } from '../../explore/explain/explanation-text.ts'
-import { addSchedule } from '../../explore/regression/record-schedule.ts'
 import {
   createFailureRecord,
   createRecordFromExplanation,
@@ -17,10 +21,12 @@ import {
 import { digestMessage, getOwnMessage } from '../../explore/replay/message-summary.ts'
 import { replay } from '../../explore/replay/replay.ts'
 import { formatRunName, formatRunSubject } from '../../explore/run-name.ts'
+import { FailureSaver } from '../../runner/campaign/failure-saver.ts'
 import { muteBreakpoints } from '../../runner/debugger/muting.ts'
 import { describeStop, parseStepNumber, suggestStep } from '../../runner/debugger/step-request.ts'
 import { formatExplanationHints } from '../../runner/reports/budgeted-explanation.ts'
 import { exportFailure } from '../../runner/reports/run-export.ts'
+import { explainWithoutEndlessRuns } from '../../runner/threads/explain-task.ts'
 import { runWithFreshState } from '../../runner/threads/thread-task.ts'
 import type {
   ExplainMessage,
@@ -33,7 +39,7 @@ import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { parseTime } from '../../simulator/kernel/time.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
-import { type ExitCode, exitCodes } from '../exit-codes.ts'
+import { createInterruptSignal, type ExitCode, exitCodes } from '../exit-codes.ts'
 import { type ExportOptions, parseExportTarget } from '../options/export-target.ts'
 import { getSeedArgs } from '../options/parameters.ts'
 import { type RunSelectionOptions, selectRun } from '../options/run-selection.ts'
@@ -96,19 +102,21 @@ export async function explainCommand(
     step,
     includesPrograms: options.full,
   }
-  let unshrunk: UnshrunkFailure | undefined
-  const explanation = await runWithFreshState<ExplainTask, ExplainMessage, ExplainResult>(
-    'explain-worker',
-    task,
-    {
+  const unshrunk = corpus === false ? undefined : new UnshrunkFailure(corpus)
+  const { signal } = interrupt
+  const onProgress = (message: ExplainMessage) => {
+    if (!('unshrunk' in message)) progressLine.show(() => formatProgress(message))
+    else if (unshrunk?.path === undefined) unshrunk?.save(message.unshrunk)
+  }
+  const execute = (each: ExplainTask) =>
+    runWithFreshState<ExplainTask, ExplainMessage, ExplainResult>('explain-worker', each, {
       stall,
-      signal: interrupt.signal,
-      onProgress(message) {
-        if (!('unshrunk' in message)) progressLine.show(() => formatProgress(message))
-        else if (corpus !== false) unshrunk = new UnshrunkFailure(corpus, message.unshrunk)
-      },
-    },
-  ).finally(() => progressLine.clear())
+      signal,
+      onProgress,
+    })
+  const explanation = await explainWithoutEndlessRuns(task, execute, signal).finally(() =>
+    progressLine.clear(),
+  )
   if (explanation.violation === null) {
     if (explanation.undecidedReason !== undefined) {
       console.log(`The saved failure could not be decided: ${explanation.undecidedReason}`)
@@ -163,19 +171,20 @@ export async function explainCommand(
       `\nTo have ${seed === null ? 'the saved failure' : formatRunName(`${seed}`)} itself explained:\n  ${explainCommandText}`,
     )
   }
-  if (corpus === false) printReplayCommand()
-  else {
+  const saver = new FailureSaver(stall)
+  // A failure that is shrunk once more keeps its first original.
+  const firstOriginal = usedOtherSeed ? undefined : failure?.original
+  const request = { shrunk: { ...record, ...(firstOriginal && { original: firstOriginal }) } }
+  const shrunk =
+    step === undefined ? await saver.prepare(selected, request).catch(printRefusal) : null
+  if (shrunk !== null && corpus === false) printReplayCommand()
+  else if (shrunk !== null && corpus !== false) {
     const original =
       failure ??
       createFailureRecord(scenario, planned?.plan ?? planOf(scenario, seed!), property, origin)
-    const shrunk = {
-      ...addSchedule(scenario, record),
-      // A failure that is shrunk once more keeps its first original.
-      ...(failure?.original && !usedOtherSeed && { original: failure.original }),
-    }
     let saved: ReturnType<typeof saveFailure> | undefined
     try {
-      saved = unshrunk?.replace(shrunk) ?? saveFailure(corpus, shrunk)
+      saved = saver.save(selected, shrunk, (it) => unshrunk!.replace(it))
     } finally {
       // The shrunk run must not be lost if the corpus cannot be written.
       printReplayCommand(saved?.path)
@@ -195,14 +204,27 @@ export async function explainCommand(
     }
   }
   if (options.report !== undefined) {
-    const task = { file, plan, property, explanation, commands: [formatCommand('replay', token)] }
+    const task = {
+      file,
+      plan,
+      property,
+      explanation,
+      commands: shrunk ? [formatCommand('replay', token)] : [],
+    }
     console.log(await writeReport(task, options.report, { scenario, stall }))
   }
   if (exportTo !== null) {
     const target = { ...exportTo, summary: explanation.overview }
     console.log(`\n${await exportFailure({ file, scenario, stall }, record, target)}`)
   }
+  await saver.addSteps(createInterruptSignal())
   return exitCodes.violated
+}
+
+function printRefusal(error: unknown): null {
+  if (!(error instanceof UsageError)) throw error
+  console.log(`\nThe shrunk failure is not saved: ${error.message}`)
+  return null
 }
 
 function formatProgress({ size, faultList, trials, isAnalysing }: ShrinkProgress): string {

@@ -171,7 +171,12 @@ async function replay(
       commands: [formatCommand('replay', ...words, ...stop)],
       verdict: run.verdict === 'passed' && verdict !== 'passed' ? 'undecided' : run.verdict,
     } as const
-    await writeReplayReport(target, shown, hasOtherEnd ? { until: run.endedAt } : {}, report)
+    await writeReplayReport(
+      { ...target, failure: run.failure },
+      shown,
+      hasOtherEnd ? { until: run.endedAt } : {},
+      report,
+    )
   }
   if (failure && until === null && run.hash !== failure.hash) {
     console.log(

@@ -24,8 +24,8 @@ export function addInspectionCommands(program: Command): void {
 
   corpus
     .command('prune')
-    .description('remove duplicates and failures that can no longer be replayed')
-    .option('--passing', 'also remove failures that now pass')
+    .description('remove the failures that are saved twice')
+    .option('--passing', 'also remove those that violate nothing now')
     .option('--dry-run', 'only print what would be removed')
     .option('--corpus <folder>', 'folder of saved failures', defaultCorpusFolder())
     .option(...STALL_OPTION)

@@ -2,7 +2,7 @@
 // scenario or folder, then a summary.
 
 import type { UnreadableFile } from '../../corpus/corpus.ts'
-import { hasExpectedOutcome, type SavedOutcome } from '../../corpus/replay-saved.ts'
+import { hasExpectedOutcome, type SavedOutcome, unfitAdvice } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { addTallies } from '../../explore/batch.ts'
 import { countEvents, countRuns, searchKinds } from '../../explore/run-kinds.ts'
@@ -183,14 +183,12 @@ function formatUnexpectedOutcome({
   outcome,
   message,
   note,
+  scenarioFile,
   isExpected,
 }: SavedOutcome): string[] {
   if (outcome === 'undecided') return [`${formatMark('undecided')} ${path}: ${message}`]
   if (outcome === 'unfit')
-    return [
-      `${formatMark('undecided')} ${path} cannot be replayed: ${message}`,
-      `  ${formatCommand('corpus', 'prune')}`,
-    ]
+    return [`${formatMark('undecided')} ${path} cannot be replayed: ${message}`, `  ${unfitAdvice}`]
   if (isExpected)
     return [`${formatMark('failed')} ${path}: '${property}' holds, but is expected to be violated`]
   return [
@@ -200,6 +198,6 @@ function formatUnexpectedOutcome({
       : []),
     // `explain` takes whichever plan fails.
     ...(note === undefined ? [] : [`  ${note}`]),
-    `  ${formatCommand(note === undefined ? 'replay' : 'explain', path)}`,
+    `  ${formatCommand(note === undefined ? 'replay' : 'explain', path, ...(scenarioFile ? [scenarioFile] : []))}`,
   ]
 }

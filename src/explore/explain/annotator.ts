@@ -20,7 +20,7 @@ import type {
 } from '../../simulator/simulation/interceptor.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
-import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import { listPlanNodes, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Run, Simulation } from '../../simulator/simulation/simulation.ts'
 import { isLocal } from '../../simulator/trace/calls/call.ts'
@@ -142,7 +142,7 @@ class Annotator implements Interceptor {
     this.functionRecorder =
       locateSource && !keepsOptions ? new UserFunctionRecorder(locateSource) : null
     this.comparer = new RunComparer(options.findBase ?? (() => null))
-    const nodes = plan.nodes ?? Object.keys(scenario.nodes)
+    const nodes = listPlanNodes(scenario, plan)
     this.effects = new EffectRecorder(plan, nodes, (node) => this.findCurrentEvent(node))
     this.simulation = new Simulation(scenario, {
       plan,

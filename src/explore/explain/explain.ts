@@ -4,7 +4,7 @@ import {
 } from '../../simulator/node/variants/originals.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
-import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import { listPlanNodes, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { hasOwnMessage } from '../../simulator/trace/violation-text.ts'
@@ -208,7 +208,7 @@ function createExplanation(
   const { historyEvidence } = facts
   const { graph, findings } = analysis
   const { slice } = findings
-  const nodes = shrunk.plan.nodes ?? Object.keys(variant.nodes)
+  const nodes = listPlanNodes(variant, shrunk.plan)
   const { summary: overview, selection } = createSummary(analysis, facts)
   const brief = createBrief(analysis, new Set(selection.rows.flatMap(({ steps }) => steps)))
   const shownSteps = brief.steps.map(({ event }) => graph.byEvent.get(event)!)

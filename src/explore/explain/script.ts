@@ -4,7 +4,7 @@ import { describeFault, describeTimedFault } from '../../simulator/faults/descri
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { sortByTime } from '../../simulator/faults/generator.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
-import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import { listPlanNodes, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { TimerPin } from '../../simulator/simulation/scenario/timer-pins.ts'
@@ -65,7 +65,7 @@ export function listScriptLines(scenario: Scenario, plan: Plan): ScriptLine[] {
   // The body of a test decides which of its later nodes start at all.
   const hasDriver = specs.some(([, { definition }]) => definition.isDriver)
   const allNodes = specs.flatMap(([id, { isLater }]) => (hasDriver && isLater ? [] : id))
-  const nodes = plan.nodes ?? allNodes
+  const nodes = (plan.nodes ?? plan.omittedNodes) ? listPlanNodes(scenario, plan) : allNodes
   const { network } = plan
   const { operation, condition, fault, pin, timer } = listScriptEntries(plan)
   const lines = [

@@ -3,7 +3,7 @@ import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { getEndTime } from '../../simulator/faults/recovery.ts'
 import { prepareReport } from '../../simulator/kernel/report-runs.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
-import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import { listPlanNodes, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { PinnedTimers } from '../../simulator/simulation/scenario/timer-pins.ts'
@@ -30,19 +30,41 @@ import { createSavedSteps } from './step-replay.ts'
 const milestonesMax = 16
 const anchorsMax = 64
 
-/** Runs a failure's plan, and returns the record with the schedule and the steps of that run. */
-export function addSchedule(
+/** Returns the record with the schedule and the steps of its run. */
+export function addScheduleAndSteps(
   declared: Scenario,
   failure: FailureRecord,
   cache?: RunSource,
 ): FailureRecord {
+  return addSteps(declared, addSchedule(declared, failure, cache))
+}
+
+/** Runs only the failure's own plan, which is known to end. */
+export function addSchedule(
+  declared: Scenario,
+  failure: FailureRecord,
+  cache?: RunSource,
+  vitals?: Int32Array,
+): FailureRecord {
   const { plan, property } = failure
   const scenario = restrictToProperty(selectVariant(declared, plan), property)
-  const { run, schedule } = prepareReport(
-    () => cache?.get(plan) ?? recordSchedule(scenario, { plan, messages: 'trusted' }),
+  const options = { plan, messages: 'trusted', ...(vitals && { vitals }) } as const
+  const { schedule } = prepareReport(
+    () => cache?.get(plan, vitals) ?? recordSchedule(scenario, options),
   )
-  const steps = createSavedSteps(scenario, run)
-  return { ...failure, schedule, ...(steps && { steps }) }
+  return { ...failure, schedule }
+}
+
+/** Makes up runs that lack some steps. In those, a handler may loop for ever. */
+export function addSteps(
+  declared: Scenario,
+  failure: FailureRecord,
+  vitals?: Int32Array,
+): FailureRecord {
+  const { plan, property } = failure
+  const scenario = restrictToProperty(selectVariant(declared, plan), property)
+  const steps = createSavedSteps(scenario, failure, vitals)
+  return steps ? { ...failure, steps } : failure
 }
 
 export function recordSchedule(
@@ -50,7 +72,7 @@ export function recordSchedule(
   options: SimulationOptions & { readonly plan: Plan },
 ): RunWithSchedule {
   const { plan } = options
-  const nodes = plan.nodes ?? Object.keys(scenario.nodes)
+  const nodes = listPlanNodes(scenario, plan)
   const messages = new NumberLog()
   const timers = new NumberLog()
   const draws = new NumberLog()

@@ -12,7 +12,7 @@
 // The search is deterministic, and its budget is counted in events.
 
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
-import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import { listPlanNodes, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
@@ -135,7 +135,7 @@ export class RegressionSearch {
   /** Only the plan is known to fit the scenario. The other parts may name a node that has gone. */
   private dropUnfitParts({ original, schedule, ...rest }: FailureRecord): FailureRecord {
     const fits = (plan: Plan) => fitsScenario(this.scenario, { ...rest, plan })
-    const nodes = rest.plan.nodes ?? Object.keys(selectVariant(this.scenario, rest.plan).nodes)
+    const nodes = listPlanNodes(selectVariant(this.scenario, rest.plan), rest.plan)
     const hasNodes = (send?: NamedSend) =>
       send === undefined || (nodes.includes(send.from) && nodes.includes(send.to))
     return {

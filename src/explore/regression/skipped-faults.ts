@@ -20,7 +20,7 @@ import { getFaultsEnd, indexLinkPins, mayEndFaults, restrictPin } from '../pins/
 import { getChangeTraits, getLatencyMax, LinkTable } from '../pins/link-table.ts'
 import type { FailureRecord } from '../replay/failure-record.ts'
 import { acceptsPlan } from '../replay/original-plan.ts'
-import { replay } from '../replay/replay.ts'
+import { replayUnchanged } from '../replay/replay.ts'
 import { getOriginalSeed, parseGuidedRunNumber } from '../run-name.ts'
 import { ScenarioLimits } from '../shrink/scenario-limits.ts'
 
@@ -34,7 +34,7 @@ export function hasExplicitPins(scenario: Scenario, failure: FailureRecord): boo
   if (plan.interactive || (original?.network && scenario.healAt !== null)) return true
   if (original && !original.network && (!original.pins || isGuided(original))) return false
   // If the run has changed, the edit has made the pin late.
-  return replay(scenario, failure).outcome === 'reproduced'
+  return replayUnchanged(scenario, failure).outcome === 'reproduced'
 }
 
 function isGuided({ seed }: Plan): boolean {

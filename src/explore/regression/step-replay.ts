@@ -2,7 +2,7 @@
 // those that lose all unlisted messages. Each follows the list past steps that differ, and a failure
 // counts only as an ordinary plan that the scenario allows now.
 
-import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import { listPlanNodes, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
@@ -30,11 +30,13 @@ const detourLength = 8
  */
 export function createSavedSteps(
   scenario: Scenario,
-  { plan, events }: Run,
+  { plan }: Pick<Run, 'plan'>,
+  vitals?: Int32Array,
 ): SavedSteps | undefined {
-  const recorded =
-    events <= savedEventsMax && supportsSteps(scenario) && recordSteps(scenario, plan)
-  const slice = recorded && sliceSteps(scenario, recorded, { budget: sliceBudget })
+  const bounded = { ...scenario, events: Math.min(scenario.events, savedEventsMax + 1) }
+  const recorded = supportsSteps(scenario) && recordSteps(bounded, plan, vitals)
+  if (!recorded || recorded.run.events > savedEventsMax) return undefined
+  const slice = sliceSteps(scenario, recorded, { budget: sliceBudget, vitals })
   if (!slice || slice.length === 0) return undefined
   const { run, steps, losses, names } = recorded
   const saved = {
@@ -44,7 +46,7 @@ export function createSavedSteps(
     slice: slice.map(({ id }) => id),
     names,
   }
-  const replay = new StepReplay(scenario, plan, run.violations[0]!.property, saved)
+  const replay = new StepReplay(scenario, plan, run.violations[0]!.property, saved, vitals)
   return replay.findFailure() === null ? undefined : saved
 }
 
@@ -85,7 +87,7 @@ export class StepReplay {
   /** Returns an ordinary run with the failure, if steering finds one. */
   findFailure(): Run | null {
     const { plan, steps } = this.list
-    const nodes = plan.nodes ?? Object.keys(this.limits.scenario.nodes)
+    const nodes = listPlanNodes(this.limits.scenario, plan)
     const gone = steps.flatMap(({ node, from }) => [node, from]).find((id) => !nodes.includes(id))
     if (gone !== undefined) {
       this.progress = { ...this.progress, reason: `the node ${gone} has gone` }

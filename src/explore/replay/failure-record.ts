@@ -156,8 +156,8 @@ function validateOptionalField(field: 'schedule' | 'steps', value: unknown, wher
  * reseeded.
  */
 function validatePlan(plan: unknown, name: string, where: string): void {
-  const { seed, faults, conditions, operations, nodes, network, pins, timers, chances } = (plan ??
-    {}) as Record<string, unknown>
+  const fields = (plan ?? {}) as Record<string, unknown>
+  const { seed, faults, conditions, operations, network, pins, timers, chances } = fields
   const fail = (field: string, expected: string, got: unknown): never => {
     throw new UsageError(
       `Expected ${name}.${field} in ${where} to be ${expected}, got ${JSON.stringify(got)}.`,
@@ -172,11 +172,11 @@ function validatePlan(plan: unknown, name: string, where: string): void {
     fail('conditions', 'a list of indexes', conditions)
   if (!isObject(operations) || !Object.values(operations).every(Array.isArray))
     fail('operations', 'lists by the names of nodes', operations)
-  if (
-    nodes !== undefined &&
-    !(Array.isArray(nodes) && nodes.every((node) => typeof node === 'string'))
-  )
-    fail('nodes', 'a list of names', nodes)
+  for (const field of ['nodes', 'omittedNodes']) {
+    const { [field]: nodes = [] } = fields
+    if (!Array.isArray(nodes) || nodes.some((node) => typeof node !== 'string'))
+      fail(field, 'a list of names', nodes)
+  }
   if (network !== undefined && !Array.isArray((network as { pins?: unknown } | null)?.pins))
     fail('network', '{ latency, pins }', network)
   if (timers !== undefined && !Array.isArray(timers)) fail('timers', 'a list of pins', timers)

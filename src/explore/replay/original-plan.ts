@@ -37,10 +37,7 @@ export function replayWithOriginal<Result>(
   }
 }
 
-/**
- * Whether the scenario still has a failure's property and accepts its plan. An error in the replay
- * is then a mistake in the code, and no reason to delete the failure.
- */
+/** Whether the scenario still has a failure's property and accepts its plan. */
 export function fitsScenario(scenario: Scenario, failure: FailureRecord): boolean {
   return succeeds(() => validatePlan(restrictToFailure(scenario, failure), failure.plan))
 }

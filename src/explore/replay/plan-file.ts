@@ -4,12 +4,13 @@
 import { isObject } from '../../simulator/data/kind.ts'
 import { deserialize, serialize } from '../../simulator/data/serialize.ts'
 import { type Plan, planFormat } from '../../simulator/simulation/scenario/plan.ts'
+import { withExactPlans } from '../../simulator/simulation/scenario/plan-json.ts'
 
 /** The prefix of a plan's JSON in base64url, which a command can have in place of a file. */
 export const planTokenPrefix = 'lp1_'
 
 export function formatPlanFile(plan: Plan, source: NonNullable<Plan['source']>): string {
-  return serialize({ format: planFormat, ...plan, source })
+  return serialize({ format: planFormat, ...plan, source }, withExactPlans)
 }
 
 /** Returns `null` unless the text is the JSON of a plan. It does not validate the fields. */

@@ -8,6 +8,7 @@ import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run, SimulationOptions } from '../../simulator/simulation/simulation.ts'
 import { parseGuidedRunNumber } from '../run-name.ts'
 import { restrictToProperty } from '../shrink/trial-runner.ts'
+import { adaptFailure } from './adapt-failure.ts'
 import { type Drift, findDrift } from './drift.ts'
 import type { FailureRecord } from './failure-record.ts'
 
@@ -32,13 +33,22 @@ export interface Replay {
 }
 
 /**
- * Replays a saved failure.
- * @throws UsageError if its plan no longer fits the scenario, or the scenario no longer has the
- *   property.
+ * Replays a saved failure. If the scenario no longer has its property, any other one counts.
+ * @throws UsageError if its plan no longer fits the scenario, or if the property has gone and the
+ *   plan violates no other.
  * @example
  * const { outcome } = replay(lock, parseToken(token)) // 'passes' once the bug is fixed
  */
 export function replay(
+  scenario: Scenario,
+  failure: FailureRecord,
+  options: SimulationOptions = {},
+): Replay {
+  return replayUnchanged(scenario, adaptFailure(scenario, failure, options), options)
+}
+
+/** Like {@link replay}, for a failure that is already adapted to the scenario. */
+export function replayUnchanged(
   scenario: Scenario,
   failure: FailureRecord,
   options: SimulationOptions = {},
@@ -50,7 +60,8 @@ export function replay(
 
 /** Tokens and older records have no `original`, but shrinking pins the network or selects nodes. */
 export function isUnshrunkGuided({ plan, original }: FailureRecord): boolean {
-  return parseGuidedRunNumber(plan.seed) !== null && !(original ?? plan.network ?? plan.nodes)
+  const isShrunk = original ?? plan.network ?? plan.nodes ?? plan.omittedNodes
+  return parseGuidedRunNumber(plan.seed) !== null && !isShrunk
 }
 
 /**

@@ -4,7 +4,12 @@ import { restrictFault } from '../../simulator/faults/restriction.ts'
 import { validateFault } from '../../simulator/faults/validate.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { parseName } from '../../simulator/kernel/nearest.ts'
-import { getNodeLocations, type Plan } from '../../simulator/simulation/scenario/plan.ts'
+import {
+  getNodeLocations,
+  keepOnlyNodes,
+  listPlanNodes,
+  type Plan,
+} from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { groupOperations, listScriptEntries, type ScriptEntries } from '../explain/script.ts'
@@ -31,7 +36,7 @@ export function applyWhatIf(scenario: Scenario, plan: Plan, { without, inject }:
   const entries = listScriptEntries(plan)
   const removedEntries = new Set<string>()
   const removedNodes = new Set<string>()
-  const allNodes = plan.nodes ?? Object.keys(scenario.nodes)
+  const allNodes = listPlanNodes(scenario, plan)
   for (const name of without) {
     const [, kind, number] = /^(operation|condition|fault|pin|timer)#(\d+)$/.exec(name) ?? []
     if (kind !== undefined)
@@ -66,11 +71,10 @@ export function applyWhatIf(scenario: Scenario, plan: Plan, { without, inject }:
     ({ from, to }) => !removedNodes.has(from) && !removedNodes.has(to),
   )
   return {
-    ...plan,
+    ...(removedNodes.size > 0 ? keepOnlyNodes(scenario, plan, remaining) : plan),
     operations: groupOperations(clients, keepRemaining('operation', entries.operation)),
     conditions: keepRemaining('condition', entries.condition),
     faults: sortByTime([...faults, ...inject]),
-    ...(removedNodes.size > 0 && { nodes: remaining }),
     ...(plan.timers && {
       timers: keepRemaining('timer', entries.timer).filter(({ node }) => !removedNodes.has(node)),
     }),

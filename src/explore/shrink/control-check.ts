@@ -14,7 +14,11 @@ import {
   getInitialMessage,
   type Violation,
 } from '../../simulator/simulation/properties/violation.ts'
-import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import {
+  keepOnlyNodes,
+  listPlanNodes,
+  type Plan,
+} from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { PinnedNetwork } from '../../simulator/simulation/transport/pinned-network.ts'
 import { listLastingChanges } from '../pins/link-table.ts'
@@ -133,14 +137,14 @@ export class ControlCheck {
     const operations = mapValues(plan.operations, () => [])
     const idle = { ...this.withoutFaults(plan, plan), operations }
     // Either may be impossible, for example if a property reads a client.
-    return [idle, { ...idle, nodes: this.listServers(plan) }].some((each) =>
+    return [idle, keepOnlyNodes(this.scenario, idle, this.listServers(plan))].some((each) =>
       this.controls.fails(each),
     )
   }
 
   /** Returns the workload of one plan with the seed and the latency of another. */
   private withoutFaults(
-    { operations, nodes, until }: Plan,
+    { operations, nodes, omittedNodes, until }: Plan,
     { seed, parameters, network }: Plan,
   ): Plan {
     return {
@@ -150,6 +154,7 @@ export class ControlCheck {
       conditions: [],
       operations,
       ...(nodes && { nodes }),
+      ...(omittedNodes && { omittedNodes }),
       ...(until !== undefined && { until }),
       network: { ...(network ?? this.fixedNetwork), pins: [] },
     }
@@ -159,8 +164,8 @@ export class ControlCheck {
     return equal([a.operations, this.listNodes(a)], [b.operations, this.listNodes(b)])
   }
 
-  private listNodes({ nodes }: Plan): readonly string[] {
-    return nodes ?? Object.keys(this.scenario.nodes)
+  private listNodes(plan: Plan): readonly string[] {
+    return listPlanNodes(this.scenario, plan)
   }
 
   private listServers(plan: Plan): string[] {

@@ -1,6 +1,6 @@
 import { sumBy } from '../../simulator/data/collections.ts'
 import { describeTimedFault } from '../../simulator/faults/describe.ts'
-import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import { listPlanNodes, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 
 /** The size of a plan: the faults, operations and other inputs of one run. */
@@ -21,7 +21,7 @@ export function measurePlan(scenario: Scenario, plan: Plan, messages: number): P
   return {
     faults: plan.faults.length + plan.conditions.length,
     operations: sumBy(Object.values(plan.operations), ({ length }) => length),
-    nodes: (plan.nodes ?? Object.keys(scenario.nodes)).length,
+    nodes: listPlanNodes(scenario, plan).length,
     pins: plan.network?.pins.length ?? messages,
   }
 }

@@ -15,7 +15,11 @@ import { isRecovery } from '../../simulator/faults/recovery.ts'
 import { restrictFault } from '../../simulator/faults/restriction.ts'
 import { affectsLinks } from '../../simulator/faults/traits.ts'
 import { ms } from '../../simulator/kernel/time.ts'
-import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import {
+  keepOnlyNodes,
+  listPlanNodes,
+  type Plan,
+} from '../../simulator/simulation/scenario/plan.ts'
 import { type Pin, toPin } from '../../simulator/simulation/transport/pinned-network.ts'
 import { groupOperations, listScriptEntries } from '../explain/script.ts'
 import { listDatabases, listPrograms } from '../guided/allowed-faults.ts'
@@ -278,7 +282,7 @@ export class Shrinker {
 
   private removeNodes(): void {
     const plan = this.best.plan
-    const nodes = plan.nodes ?? Object.keys(this.context.scenario.nodes)
+    const nodes = listPlanNodes(this.context.scenario, plan)
     // A driver is the node that runs the body of an inline test, which refers to all the others.
     if (nodes.some((id) => this.context.scenario.nodes[id]!.definition.isDriver)) return
     const keepsServers =
@@ -293,7 +297,8 @@ export class Shrinker {
       const timers = plan.timers?.filter(({ node }) => remains(node))
       const removed = new Set(nodes.filter((id) => !remains(id)))
       const faults = plan.faults.map((timed) => this.removeLinks(timed, removed))
-      return { ...plan, faults, nodes: nodes.filter(remains), ...(timers && { timers }) }
+      const smaller = keepOnlyNodes(this.context.scenario, plan, nodes.filter(remains))
+      return { ...smaller, faults, ...(timers && { timers }) }
     }
     const others = nodes.filter((id) => !isNeeded(id))
     this.minimizeEntries('nodes', others, withNodes)

@@ -12,7 +12,7 @@ import type { Fault } from '../../simulator/faults/fault.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
-import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import { listPlanNodes, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { PinnedNetwork } from '../../simulator/simulation/transport/pinned-network.ts'
 import { AllowedFaults } from '../guided/allowed-faults.ts'
@@ -74,7 +74,7 @@ export class SilenceTest {
       ...(network && { network: { ...network, pins: [] } }),
     }
     this.violation = violation
-    this.nodes = plan.nodes ?? Object.keys(scenario.nodes)
+    this.nodes = listPlanNodes(scenario, plan)
     this.stop = stop
     this.probes = new TrialRunner({ ...scenario, healAt: null }, violation, vitals, eventLimit)
   }

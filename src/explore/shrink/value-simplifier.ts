@@ -1,6 +1,10 @@
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { getEndTime } from '../../simulator/faults/recovery.ts'
-import { getNodeLocations, type Plan } from '../../simulator/simulation/scenario/plan.ts'
+import {
+  getNodeLocations,
+  listPlanNodes,
+  type Plan,
+} from '../../simulator/simulation/scenario/plan.ts'
 import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
 import type { BestPlan, ShrinkContext } from './best-plan.ts'
 import { findShrinks } from './generated-operations.ts'
@@ -77,7 +81,11 @@ export class ValueSimplifier {
     const timed = faults[index]!
     const end = getEndTime(timed)
     const locations = getNodeLocations(this.context.scenario)
-    return listFaultVariants(timed, this.best.plan.nodes, locations).filter(
+    return listFaultVariants(
+      timed,
+      listPlanNodes(this.context.scenario, this.best.plan),
+      locations,
+    ).filter(
       (variant) =>
         this.context.limits.allowsFault(faults, index, variant) &&
         (getEndTime(variant) <= end || !this.best.mustEndFaults()),
@@ -86,7 +94,8 @@ export class ValueSimplifier {
 
   /** Rounds each fixed timer delay (`after`) within the range that its node asked for. */
   private simplifyTimers(): void {
-    const { timers = [], nodes = Object.keys(this.context.scenario.nodes) } = this.best.plan
+    const { timers = [] } = this.best.plan
+    const nodes = listPlanNodes(this.context.scenario, this.best.plan)
     if (timers.length === 0 || this.best.stop()) return
     const ranges = this.context.trialLog.replayOrCompute(() => {
       const recorder = new TimerRanges(timers, nodes)

@@ -8,6 +8,10 @@ import { restrictFault } from '../../simulator/faults/restriction.ts'
 import { getDuration } from '../../simulator/faults/traits.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import {
+  describeUnstorablePlan,
+  withExactPlans,
+} from '../../simulator/simulation/scenario/plan-json.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { isExpectedIn, selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { timeOperations } from '../shrink/idle-operations.ts'
@@ -172,29 +176,34 @@ export function* listSmallerSizes(
   }
 }
 
-/** Returns `null` if a remaining operation or fault names a removed node. */
+/** Returns `null` if a remaining operation or fault names a removed node, or cannot be copied. */
 function removeNodes(
   { plan, steps, losses }: StepList,
   kinds: readonly (readonly NodeId[])[],
   removed: readonly NodeId[],
 ): StepList | null {
-  const { timers: _timers, draws: _draws, nodes, ...rest } = plan
+  if (describeUnstorablePlan(plan) !== null) return null
+  const { timers: _timers, draws: _draws, nodes, omittedNodes, ...rest } = plan
   const stays = (id: NodeId) => !removed.includes(id)
-  const json = serialize({
-    plan: {
-      ...rest,
-      ...(nodes && { nodes: nodes.filter(stays) }),
-      faults: plan.faults.flatMap(({ at, fault }) => {
-        // A smaller ring would cut other links, so it gives way to losses.
-        const restricted = restrictFault(fault, new Set(removed), 'drop')
-        return restricted === null ? [] : { at, fault: restricted }
-      }),
-      operations: Object.fromEntries(Object.entries(plan.operations).filter(([id]) => stays(id))),
-      network: { ...plan.network, pins: [] },
+  const json = serialize(
+    {
+      plan: {
+        ...rest,
+        ...(nodes && { nodes: nodes.filter(stays) }),
+        ...(omittedNodes && { omittedNodes: omittedNodes.filter(stays) }),
+        faults: plan.faults.flatMap(({ at, fault }) => {
+          // A smaller ring would cut other links, so it gives way to losses.
+          const restricted = restrictFault(fault, new Set(removed), 'drop')
+          return restricted === null ? [] : { at, fault: restricted }
+        }),
+        operations: Object.fromEntries(Object.entries(plan.operations).filter(([id]) => stays(id))),
+        network: { ...plan.network, pins: [] },
+      },
+      steps: steps.filter(({ node, from }) => stays(node) && stays(from)),
+      losses: losses.filter(({ node, from }) => stays(node) && stays(from)),
     },
-    steps: steps.filter(({ node, from }) => stays(node) && stays(from)),
-    losses: losses.filter(({ node, from }) => stays(node) && stays(from)),
-  })
+    withExactPlans,
+  )
   // Operations may hold the ids of nodes anywhere, so whole strings are replaced in the JSON.
   const quote = (id: NodeId) => JSON.stringify(id)
   if (removed.some((id) => json.includes(quote(id)))) return null

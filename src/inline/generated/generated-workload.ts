@@ -15,7 +15,7 @@ import {
   type Shrink,
 } from '../../explore/shrink/generated-operations.ts'
 import { clone } from '../../simulator/data/clone.ts'
-import { getOrCreate, mapValues } from '../../simulator/data/collections.ts'
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import { classify, isObject } from '../../simulator/data/kind.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
@@ -72,8 +72,9 @@ export class GeneratedWorkload {
   /** Returns the values for one run. */
   restore(operations: Operations): unknown[] {
     const lists = new Map<string, Derived | undefined>()
-    const values = operations.map((operation) => {
-      if (!isOperationReference(operation)) return clone(operation)
+    // One copy of all, because operations may share objects.
+    const values = clone([...operations]).map((operation) => {
+      if (!isOperationReference(operation)) return operation
       const { seed, path, index } = operation
       const root = getOrCreate(lists, seed, () => this.generate(seed))!
       const source = hasCommands(root)
@@ -227,7 +228,7 @@ function storeCommand(command: Command): StoredCommand {
 }
 
 function storeOperation(item: unknown, { seed, path }: Derived, index: number): unknown {
-  if (survivesJson(item)) return withOrdinaryPrototypes(item)
+  if (survivesJson(item)) return item
   const generatedAs = describeOperation(item)
   return {
     generatedAs,
@@ -236,12 +237,6 @@ function storeOperation(item: unknown, { seed, path }: Derived, index: number): 
     path,
     index,
   } satisfies OperationReference
-}
-
-/** fast-check's records may have no prototype, unlike those that are read from a saved file. */
-function withOrdinaryPrototypes(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withOrdinaryPrototypes)
-  return isObject(value) ? mapValues({ ...value }, withOrdinaryPrototypes) : value
 }
 
 function survivesJson(value: unknown): boolean {

@@ -259,12 +259,12 @@ function createError(
     ...details,
     faultList || '',
   ]
-  const { paragraphs, saved, problems, link } = publisher.publish(record, page, prose)
+  const { paragraphs, saved, problems, isStorable, link } = publisher.publish(record, page, prose)
   printOutput(full ? state.output : selectOutput(state.output!, explanation, isSuite), filter)
   const replayAdvice = formatReplayAdvice(record, {
     scenario,
     seed: run.plan.seed,
-    searchOptions: failure.searchOptions,
+    searchOptions: isStorable ? failure.searchOptions : null,
     hasTitle: files.hasTitle,
     savedPath: saved?.path,
   })

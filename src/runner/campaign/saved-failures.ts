@@ -1,32 +1,33 @@
-import { type SavedFailure, saveFailure } from '../../corpus/corpus.ts'
-import { createFailureSource } from '../../corpus/host.ts'
+import { isStillFailing } from '../../corpus/checked-failure.ts'
 import { findOtherRegion } from '../../corpus/region/region.ts'
 import {
   createInconclusiveOutcome,
-  isStillFailing,
+  isUnexpectedFailure,
   type SavedOutcome,
 } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { describeSkippedFault } from '../../corpus/skipped-fault.ts'
 import { describeStaleFailure } from '../../corpus/stale-failure.ts'
-import { type Failure, firstFailures } from '../../explore/batch.ts'
-import { addSchedule } from '../../explore/regression/record-schedule.ts'
-import { createFailureRecord } from '../../explore/replay/create-failure-record.ts'
+import type { Failure } from '../../explore/batch.ts'
 import { formatRunSubject } from '../../explore/run-name.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
-import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
 import { runWithFreshState } from '../threads/thread-task.ts'
-import type { CorpusTask } from '../workers/corpus-worker.ts'
+import type { CorpusEntry, CorpusTask } from '../workers/corpus-worker.ts'
+import type { FailureSaver } from './failure-saver.ts'
 import type { ScenarioOutcome } from './parallel-campaign.ts'
 
-/** Replays a scenario's saved failures. `stall` is the watchdog timeout in ms. */
+/**
+ * Replays a scenario's saved failures. A tentative one has an outcome only if it fails.
+ * @param stall The watchdog timeout in ms.
+ */
 export async function replaySavedFailures(
   { file }: LoadedScenario,
-  saved: readonly SavedFailure[],
+  saved: readonly CorpusEntry[],
   stall: number,
+  checksAllProperties = false,
 ): Promise<SavedOutcome[]> {
   const outcomes: SavedOutcome[] = []
   // A thread has one region.
@@ -43,7 +44,7 @@ export async function replaySavedFailures(
     try {
       const results = await runWithFreshState<CorpusTask, SavedOutcome, SavedOutcome[]>(
         'corpus-worker',
-        { file, saved: remaining },
+        { file, saved: remaining, checksAllProperties },
         { stall, onProgress, region },
       )
       outcomes.push(...results)
@@ -57,7 +58,7 @@ export async function replaySavedFailures(
       )
     }
   }
-  return outcomes
+  return outcomes.filter((it, index) => !saved[index]!.isTentative || isUnexpectedFailure(it))
 }
 
 /** Adds a diagnostic for each of the scenario's saved failures that is stale or skips a fault. */
@@ -76,20 +77,6 @@ export function addStaleFailures(
   return { ...outcome, batch: { ...batch, diagnostics: [...(batch.diagnostics ?? []), ...found] } }
 }
 
-/**
- * Saves the first failing seed of each unexpected violation, unless a saved failure already
- * reproduces it. Returns the lines to print.
- */
-export function saveFailures(
-  outcome: ScenarioOutcome,
-  replayed: readonly SavedOutcome[],
-  folder: string,
-): string[] {
-  return firstFailures(outcome.batch).flatMap((failure) =>
-    saveIfNew(outcome, failure, replayed, folder),
-  )
-}
-
 /** Returns true if a saved failure already reproduces this failure. */
 export function isKnown(
   replayed: readonly SavedOutcome[],
@@ -104,29 +91,36 @@ export function isKnown(
   )
 }
 
+interface SaveOptions {
+  readonly saver: FailureSaver
+  readonly folder: string
+  readonly replayed: readonly SavedOutcome[]
+  /** See `FailureSaver.prepare`. */
+  readonly needsNewThread: boolean
+}
+
 /** Saves a failure unless a saved one already reproduces it. Returns the lines to print. */
-export function saveIfNew(
-  { file, scenario }: LoadedScenario,
-  found: Failure,
-  replayed: readonly SavedOutcome[],
-  folder: string,
-): string[] {
-  if (isKnown(replayed, file.name, found)) return []
+export async function saveIfNew(
+  loaded: LoadedScenario,
+  failure: Failure,
+  { saver, folder, replayed, needsNewThread }: SaveOptions,
+): Promise<string[]> {
+  const { name } = loaded.file
+  if (isKnown(replayed, name, failure)) return []
   // A failure has its own plan (the run's inputs) only if no seed reproduces it.
-  const { seed, property, plan } = found
-  const origin = createFailureSource(file.name)
+  const { seed, property, plan } = failure
+  const found = { seed, property, ...(plan && { plan }) }
   try {
-    const failure = createFailureRecord(scenario, plan ?? planOf(scenario, seed), property, origin)
-    const { path, isNew } = saveFailure(folder, addSchedule(scenario, failure))
+    const record = await saver.prepare(loaded, { found }, needsNewThread)
+    const { path, isNew } = saver.save(loaded, record, folder)
     const commands = plan
-      ? ['replay', 'explain'].map((name) => `  ${formatCommand(name, path)}`)
+      ? ['replay', 'explain'].map((command) => `  ${formatCommand(command, path)}`)
       : []
     return isNew
       ? ['', `Saved as ${path}, to be replayed first from now on.`, ...commands]
       : commands
   } catch (error) {
-    // The seed failed in a worker but passes here, so the scenario is nondeterministic.
     if (!(error instanceof UsageError)) throw error
-    return [`${formatRunSubject(seed)} of ${file.name} is not saved: ${error.message}`]
+    return [`${formatRunSubject(seed)} of ${name} is not saved: ${error.message}`]
   }
 }

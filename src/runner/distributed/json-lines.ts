@@ -5,12 +5,13 @@ import { isFile } from '../../corpus/project.ts'
 import { shorten } from '../../simulator/data/format.ts'
 import { fromJsonValue, toJsonValue } from '../../simulator/data/serialize.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import { withExactPlans } from '../../simulator/simulation/scenario/plan-json.ts'
 import { decodeText } from '../text-stream.ts'
 
 /** Serializes a value. The stored formats encode infinities and NaN as `{ $number }`. */
 export function toJson(value: unknown): string {
   // `toJsonValue` tags values that JSON lacks with `$lightcone`.
-  return JSON.stringify(toJsonValue(value), (_, part) =>
+  return JSON.stringify(toJsonValue(value, withExactPlans), (_, part) =>
     part?.$lightcone === 'number' ? { $number: part.value } : part,
   )
 }

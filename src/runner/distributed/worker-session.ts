@@ -7,6 +7,7 @@ import { createRecordFromExplanation } from '../../explore/replay/create-failure
 import { getErrorMessage } from '../../simulator/kernel/errors.ts'
 import { LocalWorkers } from '../campaign/local-workers.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
+import { explainWithoutEndlessRuns } from '../threads/explain-task.ts'
 import { runInWorker } from '../threads/thread-task.ts'
 import type { ExplainTask, ShrinkProgress } from '../workers/explain-worker.ts'
 import { type CodeVersion, findMatchingFiles } from './code-version.ts'
@@ -175,14 +176,9 @@ async function shrinkFailure(
     budget: budget ?? undefined,
   }
   try {
-    const explanation = await runInWorker<ExplainTask, ShrinkProgress, Explanation>(
-      'explain-worker',
-      task,
-      {
-        stall,
-        nodes,
-        kill,
-      },
+    const options = { stall, nodes, kill }
+    const explanation = await explainWithoutEndlessRuns(task, (each) =>
+      runInWorker<ExplainTask, ShrinkProgress, Explanation>('explain-worker', each, options),
     )
     return {
       failure: createRecordFromExplanation(explanation, { engine, scenario }),

@@ -10,6 +10,7 @@ import { runOverheads } from '../../explore/run-costs.ts'
 import { findOtherFailures } from '../../explore/shrink/other-failures.ts'
 import { prepareReport } from '../../simulator/kernel/report-runs.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
+import { countMadeUpRuns, withMadeUpRuns } from '../../simulator/simulation/made-up-runs.ts'
 import { getEventCost } from '../../simulator/simulation/scenario/event-cost.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -32,6 +33,8 @@ export interface BudgetOptions
   readonly others?: readonly Plan[] | undefined
   /** Ends shrinking, but not the analysis that follows. */
   readonly isInterrupted?: () => boolean
+  /** The made-up runs that have stalled in earlier attempts, in order. */
+  readonly endlessRuns?: readonly number[] | undefined
   /** Called between the runs of all phases. */
   readonly onStep?: (isAnalysing: boolean) => void
   /** Learns the failure's credentials. The default is that of the command line. */
@@ -55,6 +58,8 @@ const steering: Phase = { endsAt: 0.75, work: Infinity, runsMin: 0 }
 const analysis: Phase = { endsAt: 0.85, work: 2_000_000, runsMin: 60 }
 /** The slicer limits its own work too. */
 const slicing: Phase = { ...steering, endsAt: analysis.endsAt }
+/** Each costs the watchdog's timeout, so all searches end at the last of so many. */
+export const endlessRunsMax = 3
 const overdraft = 10
 /** How much more a run costs if its nodes are Node.js programs or async code. */
 const programWeight = 5
@@ -69,7 +74,8 @@ export function explainWithinBudget(
   options: BudgetOptions,
 ): Explanation {
   const { budget, others, progress, cache, vitals = new Int32Array(2) } = options
-  const { filter = commandFilter } = options
+  const { filter = commandFilter, endlessRuns = [] } = options
+  const lastRun = endlessRuns[endlessRunsMax - 1] ?? Infinity
   const startedAt = readClockMs()
   const createLimit = (phase: Phase) => {
     if (budget !== undefined)
@@ -82,6 +88,7 @@ export function explainWithinBudget(
     const isOver = createLimit(phase)
     return () => {
       options.onStep?.(isAnalysing)
+      if (countMadeUpRuns() >= lastRun) return true
       return isOver() || (!isAnalysing && options.isInterrupted?.() === true)
     }
   }
@@ -112,7 +119,9 @@ export function explainWithinBudget(
               : findOtherFailures(scenario, plan, property, { stop, vitals }),
         }),
       })
-    const explanation = prepareReport(() => filter.collect(() => runMuted(explain)))
+    const explanation = prepareReport(() =>
+      filter.collect(() => runMuted(() => withMadeUpRuns(endlessRuns, explain))),
+    )
     const values = explanation.brief.values.map((word) => filter.hideWord(word))
     return { ...explanation, brief: { ...explanation.brief, values } }
   } finally {

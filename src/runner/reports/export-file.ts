@@ -9,6 +9,7 @@ import { ednLinesOf } from '../../simulator/checkers/formats/edn-lines.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { type Chart, renderChartsSvg } from '../../simulator/metrics/chart.ts'
 import { createTimeCharts } from '../../simulator/metrics/run-charts.ts'
+import { listPlanNodes } from '../../simulator/simulation/scenario/plan.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { chromeTrace } from '../../simulator/trace/exporters/chrome.ts'
 import { traceJsonLines } from '../../simulator/trace/exporters/json-lines.ts'
@@ -126,5 +127,5 @@ function drawDiagram(run: Run, summary: FailureSummary | undefined): string {
 
 function getNodeIds({ plan, trace }: Run): readonly string[] {
   // A shrunk run's inputs (its plan) may list a subset of the nodes.
-  return plan.nodes ?? Object.keys(trace!.scenario.nodes)
+  return listPlanNodes(trace!.scenario, plan)
 }

@@ -53,6 +53,8 @@ export function connectWatchdog(vitals: Int32Array): void {
 export interface Stall {
   /** How many runs the task had started. */
   readonly runs: number
+  /** The number of the made-up run that has stalled; 0 for any other. */
+  readonly madeUpRun: number
   /** A user-facing description of the hang. */
   readonly message: string
   /** A sentence with the line that was running, after a space; empty if that is unknown. */
@@ -109,10 +111,16 @@ export function startWatchdog(
     if (stalledForMs <= limit) return
     stopSampling()
     const runs = vitals[runsOffset]!
+    const madeUpRun = status[activityLayout.runIndex]!
     const message = describeStall(activity, nodes[vitals[nodeOffset]!], limit)
     const frames = await probeWorker<StalledFrame[]>(vitals[threadOffset]!)
     if (!watchedStatuses.has(status)) return
-    watchdog.stall = { runs, message, location: describeStalledFrames(frames ?? [], SourceMap) }
+    watchdog.stall = {
+      runs,
+      madeUpRun,
+      message,
+      location: describeStalledFrames(frames ?? [], SourceMap),
+    }
     abort()
   }, countBusyThreads)
   const stop = () => {

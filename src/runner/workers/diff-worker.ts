@@ -5,6 +5,7 @@ import {
   excerptDivergence,
   scriptDifference,
 } from '../../explore/diff.ts'
+import { adaptFailure } from '../../explore/replay/adapt-failure.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { restrictToFailure } from '../../explore/replay/replay.ts'
 import { serialize } from '../../simulator/data/serialize.ts'
@@ -45,7 +46,10 @@ export interface DiffResult {
 
 /** Records both runs and finds their first divergence. */
 function compareRuns(scenario: Scenario, task: DiffTask & ThreadTask): DiffResult {
-  const { a, b, context, vitals } = task
+  const { context, vitals } = task
+  const adapt = (run: DiffTask['a']) =>
+    'failure' in run ? { ...run, failure: adaptFailure(scenario, run.failure, task) } : run
+  const [a, b] = [adapt(task.a), adapt(task.b)]
   // A violation ends a run, so both must check the same properties: the saved failure's, if there
   // is one.
   const saved = 'failure' in a ? a.failure : 'failure' in b ? b.failure : null

@@ -1,4 +1,5 @@
 import { createFailureSource } from '../../corpus/host.ts'
+import { findStorageProblem } from '../../corpus/read-back.ts'
 import { checkSavedFailure, describeUndecidedReplay } from '../../corpus/replay-saved.ts'
 import { commandFilter } from '../../credentials/credential-filter.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
@@ -33,6 +34,8 @@ export interface ExplainTask extends RunReference, MethodOptions {
   readonly postsUnshrunk?: boolean
   /** A limit in µs of real time, instead of the default amount of work. */
   readonly budget?: Micros | undefined
+  /** The made-up runs to reject; see `explainWithoutEndlessRuns`. */
+  readonly endlessRuns?: readonly number[]
 }
 
 export interface ShrinkProgress {
@@ -70,7 +73,7 @@ function explainRun(scenario: Scenario, task: ExplainTask & ThreadTask): Explain
       vitals,
     })
   const plan = found?.result.run.plan ?? planned?.plan ?? planOf(scenario, seed!)
-  const failure = task.failure && { ...task.failure, plan }
+  const failure = found && { ...task.failure!, plan, property: found.property }
   const checkedScenario = failure
     ? restrictToFailure(scenario, failure)
     : restrictToPlanned(scenario, planned)
@@ -97,7 +100,10 @@ function explainRun(scenario: Scenario, task: ExplainTask & ThreadTask): Explain
   if (task.postsUnshrunk) {
     const source = createFailureSource(file.name)
     const record = createFailureRecord(scenario, plan, property, source, cache)
-    port.postMessage({ unshrunk: addSchedule(scenario, record, cache) } satisfies ExplainMessage)
+    if (findStorageProblem(scenario, record, { vitals }) === null)
+      port.postMessage({
+        unshrunk: addSchedule(scenario, record, cache, vitals),
+      } satisfies ExplainMessage)
   }
   let lastReportTime = Date.now()
   let latest: ShrinkProgress = {
@@ -120,6 +126,7 @@ function explainRun(scenario: Scenario, task: ExplainTask & ThreadTask): Explain
   const explanation = explainWithinBudget(scenario, plan, property, {
     isShrunk: budget === undefined && task.failure !== null && isShrunkPlan(task.failure, plan),
     budget,
+    endlessRuns: task.endlessRuns,
     cache,
     vitals,
     others: isAlone ? undefined : also.map((other) => planOf(scenario, other)).filter(fails),

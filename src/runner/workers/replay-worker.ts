@@ -4,6 +4,7 @@ import { describeCause } from '../../explore/explain/states-read.ts'
 import { captureOutput, type PrintedCall } from '../../explore/output/capture.ts'
 import { quote } from '../../explore/output/printed-lines.ts'
 import { addOrigin } from '../../explore/output/step-output.ts'
+import { adaptFailure } from '../../explore/replay/adapt-failure.ts'
 import { type Breakpoint, runTo } from '../../explore/replay/breakpoint.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import {
@@ -43,6 +44,8 @@ export interface ReplayTask extends RunReference {
 
 /** The result of a replay, apart from its transcript. */
 export interface ReplayResult extends RunSummary {
+  /** The saved failure, as it is adapted to the scenario. */
+  readonly failure: FailureRecord | null
   /** How the run differs from the saved one, if that can be determined. */
   readonly drift: string | null
   /** The run's faults and operations, one per line. */
@@ -73,7 +76,8 @@ const LINES_PER_MESSAGE = 1_000
 /** Runs a seed or saved failure and posts its transcript in batches of lines. */
 async function replayRun(scenario: Scenario, task: ReplayTask & ThreadTask): Promise<ReplayResult> {
   const { seed, planned, until = null, exportTo = null, vitals, port } = task
-  const failure = task.failure && extendFailure(scenario, task.failure, task)
+  const adapted = task.failure && adaptFailure(scenario, task.failure, task)
+  const failure = adapted && extendFailure(scenario, adapted, task)
   const checkedScenario = failure
     ? restrictToFailure(scenario, failure)
     : restrictToPlanned(scenario, planned)
@@ -117,6 +121,7 @@ async function replayRun(scenario: Scenario, task: ReplayTask & ThreadTask): Pro
   const drift = failure ? classifyReplay(failure, run, until !== null).drift : null
   return {
     ...toRunSummary(run),
+    failure: adapted,
     nodes,
     drift: drift?.sentence ?? null,
     causes: task.transcript

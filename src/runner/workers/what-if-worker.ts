@@ -3,10 +3,12 @@ import { encodeToken } from '../../corpus/token.ts'
 import { commandFilter } from '../../credentials/credential-filter.ts'
 import { type Divergence, differenceOf, excerptDivergence } from '../../explore/diff.ts'
 import { formatScript } from '../../explore/explain/script.ts'
+import { adaptFailure } from '../../explore/replay/adapt-failure.ts'
 import { createFailureRecord } from '../../explore/replay/create-failure-record.ts'
 import { extendFailure, restrictToFailure, restrictToPlanned } from '../../explore/replay/replay.ts'
 import { applyWhatIf, type WhatIf } from '../../explore/replay/what-if.ts'
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
+import { describeUnstorablePlan } from '../../simulator/simulation/scenario/plan-json.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { type RunSummary, toRunSummary } from '../threads/run-summary.ts'
@@ -42,7 +44,8 @@ export interface WhatIfResult {
 /** Runs the original and the modified plan, and compares them. */
 export function compareChangedRun(scenario: Scenario, task: WhatIfTask & ThreadTask): WhatIfResult {
   const { file, seed, planned, change, vitals } = task
-  const failure = task.failure && extendFailure(scenario, task.failure, task)
+  const adapted = task.failure && adaptFailure(scenario, task.failure, task)
+  const failure = adapted && extendFailure(scenario, adapted, task)
   const checkedScenario = failure
     ? restrictToFailure(scenario, failure)
     : restrictToPlanned(scenario, planned)
@@ -73,7 +76,7 @@ export function compareChangedRun(scenario: Scenario, task: WhatIfTask & ThreadT
       divergence: excerptDivergence(originalRun.trace!, modifiedRun.trace!, difference),
     },
     token:
-      property === undefined
+      property === undefined || describeUnstorablePlan(changed) !== null
         ? null
         : encodeToken(createFailureRecord(scenario, changed, property, origin)),
   }

@@ -6,7 +6,11 @@
  * Other values follow JSON's rules: a class instance is written by its `toJSON` or its fields, and
  * a function is omitted. An object that occurs twice is written twice, unless it contains itself.
  * In a dense graph (see `graph.ts`) it is written once, with an id, and then only as that id.
+ *
+ * An *exact* field also keeps what `equal` ignores but code can observe: a `Buffer`'s class, a null
+ * prototype, `-0`, fields that are `undefined`, and which objects are the same.
  */
+
 import { createDate } from './dates.ts'
 import { explainOverflow } from './depth.ts'
 import { isSmallTree, measureGraph, RepeatFinder } from './graph.ts'
@@ -21,10 +25,12 @@ import {
   isLongBinary,
   isObject,
   type Kind,
+  listChildren,
   longBinaryMin,
   setField,
   viewBinary,
 } from './kind.ts'
+import { isBuffer } from './validate.ts'
 
 const tagKey = '$lightcone'
 
@@ -42,7 +48,7 @@ const typedArrays = {
   BigUint64Array,
 }
 
-interface SerializeOptions {
+export interface SerializeOptions {
   /** Whether dates and `Buffer`s are written by their `toJSON` too, instead of being tagged. */
   readonly prefersToJson?: { readonly date: boolean; readonly binary: boolean }
   /** Returns the object to write in place of one that has no `toJSON`. */
@@ -51,6 +57,8 @@ interface SerializeOptions {
   readonly onLostPrototype?: (value: object) => void
   /** Makes long binary data compact. */
   readonly toBase64?: (bytes: DataView) => string
+  /** Selects the exact fields. */
+  readonly isExactField?: (owner: object, name: string) => boolean
 }
 
 /**
@@ -108,10 +116,46 @@ function createTagged(tag: string, value?: unknown): Fields {
 interface Encoding {
   readonly options: SerializeOptions
   readonly ancestors: object[]
-  readonly repeats: RepeatFinder
+  readonly repeats: Pick<RepeatFinder, 'isRepeat' | 'getId'>
+  /** Set within an exact field. */
+  readonly isExact?: true
+}
+
+/** Lists the objects that a value contains or is, each with its number of references. */
+function countReferences(root: unknown): Map<object, number> {
+  const counts = new Map<object, number>(isObject(root) ? [[root, 1]] : [])
+  for (const object of counts.keys())
+    for (const child of listChildren(object))
+      if (isObject(child)) counts.set(child, (counts.get(child) ?? 0) + 1)
+  return counts
+}
+
+/** Its ids are negative, so that they differ from those of a dense graph around it. */
+function encodeExactly(value: unknown, { options }: Encoding): unknown {
+  const counts = countReferences(value)
+  const ids = new Map<object, number>()
+  const isRepeat = (object: object) => {
+    if (ids.has(object)) return true
+    if (counts.get(object)! > 1) ids.set(object, -ids.size - 1)
+    return false
+  }
+  const repeats = { isRepeat, getId: (object: object) => ids.get(object) }
+  return encode(value, { options, ancestors: [], repeats, isExact: true })
+}
+
+/** Describes a part of a value that not even an exact field can hold; `null` if there is none. */
+export function describeUnserializable(value: object): string | null {
+  for (const object of countReferences(value).keys()) {
+    if (losesPrototype(object, classify(object)) && !isBuffer(object))
+      return `an instance of ${className(object)}`
+    for (const child of listChildren(object))
+      if (typeof child === 'function' || typeof child === 'symbol') return `a ${typeof child}`
+  }
+  return null
 }
 
 function encode(value: unknown, encoding: Encoding): unknown {
+  if (encoding.isExact && Object.is(value, -0)) return createTagged('number', '-0')
   if (typeof value === 'number')
     return Number.isFinite(value) ? value : createTagged('number', `${value}`)
   if (typeof value === 'bigint') return createTagged('bigint', `${value}`)
@@ -136,7 +180,7 @@ function encode(value: unknown, encoding: Encoding): unknown {
   const json =
     options.toBase64 && isLongBinary(contents)
       ? createTagged(builtInName(contents), options.toBase64(viewBinary(contents)))
-      : encodeContents(contents, (part) => encode(part, encoding))
+      : encodeContents(contents, encoding)
   ancestors.pop()
   const id = repeats.getId(value)
   return id === undefined ? json : { ...createTagged('shared', json), id }
@@ -148,7 +192,9 @@ function losesPrototype(value: object, kind: Kind): boolean {
   return kind === 'instance' || kind === 'opaque' || className(value) !== builtInName(value)
 }
 
-function encodeContents(value: object, encodeChild: (value: unknown) => unknown): unknown {
+function encodeContents(value: object, encoding: Encoding): unknown {
+  const { isExact, options } = encoding
+  const encodeChild = (part: unknown) => encode(part, encoding)
   switch (classify(value)) {
     case 'array':
       return Array.from(value as unknown[], encodeChild)
@@ -161,7 +207,7 @@ function encodeContents(value: object, encodeChild: (value: unknown) => unknown)
       return createTagged('Set', Array.from(value as Set<unknown>, encodeChild))
     case 'binary':
       return createTagged(
-        builtInName(value),
+        isExact && isBuffer(value) ? 'Buffer' : builtInName(value),
         Array.from(binaryElements(value as Binary), encodeChild),
       )
     case 'date':
@@ -170,8 +216,13 @@ function encodeContents(value: object, encodeChild: (value: unknown) => unknown)
     case 'instance':
     case 'opaque': {
       const fields: Fields = {}
-      for (const [name, field] of Object.entries(value))
-        if (field !== undefined) setField(fields, name, encodeChild(field))
+      for (const [name, field] of Object.entries(value)) {
+        if (field === undefined && !isExact) continue
+        const beginsExact = !isExact && options.isExactField?.(value, name)
+        setField(fields, name, beginsExact ? encodeExactly(field, encoding) : encodeChild(field))
+      }
+      if (isExact && Object.getPrototypeOf(value) === null)
+        return createTagged('null-prototype', fields)
       return Object.hasOwn(fields, tagKey) ? createTagged('record', fields) : fields
     }
   }
@@ -194,6 +245,8 @@ function decode(json: unknown, decoding: Decoding): unknown {
   if (tag === 'bigint' && typeof value === 'string') return BigInt(value)
   if (tag === 'Date') return createDate(decodeChild(value) as number)
   if (tag === 'record' && isObject(value)) return decodeFields(value as Fields, decoding)
+  if (tag === 'null-prototype' && isObject(value))
+    return Object.setPrototypeOf(decodeFields(value as Fields, decoding), null)
   if (tag === 'shared') return shared.set(id, decodeChild(value)).get(id)
   if (tag === 'repeat' && shared.has(value)) return shared.get(value)
   if (tag === 'cycle' && typeof value === 'number' && value >= 1 && value <= ancestors.length)
@@ -205,6 +258,9 @@ function decode(json: unknown, decoding: Decoding): unknown {
     throw new SyntaxError(`${JSON.stringify(json).slice(0, 80)} is not a serialized value`)
   return decoded
 }
+
+/** A browser has no `Buffer`. */
+const runtime = globalThis as { readonly Buffer?: { from(bytes: number[]): Uint8Array } }
 
 declare function atob(base64: string): string
 
@@ -242,6 +298,7 @@ function decodeCollection(
     ancestors.pop()
     return collection
   }
+  if (tag === 'Buffer') return (runtime.Buffer ?? Uint8Array).from(items as number[])
   if (tag === 'ArrayBuffer' || tag === 'DataView') {
     const { buffer } = Uint8Array.from(items as number[])
     return tag === 'DataView' ? new DataView(buffer) : buffer

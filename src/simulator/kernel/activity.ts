@@ -23,7 +23,8 @@ export const activityLayout = {
   activityIndex: 0,
   progressIndex: 1,
   timeoutIndex: 2,
-  length: 3,
+  runIndex: 3,
+  length: 4,
 } as const
 const { activityIndex, progressIndex } = activityLayout
 
@@ -63,6 +64,11 @@ const defaultStallTimeoutMs = 10_000
 /** How long this thread's watchdog lets user code run without progress, in real time. */
 export function getStallTimeoutMs(): number {
   return published[activityLayout.timeoutIndex] || defaultStallTimeoutMs
+}
+
+/** Says which made-up run is active, or with 0 that none is. See `made-up-runs.ts`. */
+export function publishMadeUpRun(number: number): void {
+  published[activityLayout.runIndex] = number
 }
 
 /** Signals progress during a long computation that calls user code but handles no events. */

@@ -20,10 +20,17 @@ import { IsolationChecks } from './isolation/isolation-checks.ts'
 import { entryKinds } from './loop/event-list.ts'
 import { runEventLoop } from './loop/event-loop.ts'
 import { checkBacklog, eventsPerCheck, getBacklogMax } from './loop/message-storm.ts'
+import { enterMadeUpRun, numberMadeUpRun } from './made-up-runs.ts'
 import { noCrash, PropertyChecker } from './properties/property-checker.ts'
 import { runWithinHeap } from './reruns.ts'
 import { collectRunData, type RunData } from './run-data.ts'
-import { getNodeLocations, type Plan, planOf, validatePlan } from './scenario/plan.ts'
+import {
+  getNodeLocations,
+  listPlanNodes,
+  type Plan,
+  planOf,
+  validatePlan,
+} from './scenario/plan.ts'
 import { isScenario, type Scenario } from './scenario/scenario.ts'
 import { selectVariant } from './scenario/swarm.ts'
 import { checkScenarioCopy } from './scenario/validate-scenario.ts'
@@ -91,6 +98,7 @@ export class Simulation {
   private eventsMax: number
   /** The faults injected through `inject`. */
   private readonly injected: Injected[] = []
+  private readonly madeUpNumber = numberMadeUpRun()
   private started = false
   /** Whether the last `steps` call found no more events before the end time. */
   private isExhausted = false
@@ -108,7 +116,7 @@ export class Simulation {
     scenario = selectVariant(declared, plan)
     this.scenario = scenario
     this.plan = plan
-    this.nodes = plan.nodes ?? Object.keys(scenario.nodes)
+    this.nodes = listPlanNodes(scenario, plan)
     // With 2, the gap after a checkpoint is half its position, so gaps grow geometrically.
     this.checkpoints = options.record ? new Checkpoints(2) : null
     this.until = Math.min(
@@ -355,6 +363,7 @@ export class Simulation {
 
   /** Runs the user's code as part of this simulation. */
   private activate<Result>(body: () => Result): Result {
+    enterMadeUpRun(this.madeUpNumber)
     const outer = activeSimulation
     activeSimulation = this
     this.monitor?.resume()
@@ -362,6 +371,7 @@ export class Simulation {
       return this.diagnostics.collect(() => withDeterminismGuard(body))
     } finally {
       activeSimulation = outer
+      if (outer !== null) enterMadeUpRun(outer.madeUpNumber)
       if (outer !== this) this.monitor?.pause()
     }
   }

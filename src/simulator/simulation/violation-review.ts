@@ -10,7 +10,7 @@ import type { UnmetGoal } from './properties/property-checker.ts'
 import type { Violation } from './properties/violation.ts'
 import { createMessageRerun, runWithinHeap, type Start } from './reruns.ts'
 import type { RunData } from './run-data.ts'
-import type { Plan } from './scenario/plan.ts'
+import { listPlanNodes, type Plan } from './scenario/plan.ts'
 import type { Scenario } from './scenario/scenario.ts'
 import type { SimulationOptions } from './simulation-options.ts'
 
@@ -36,7 +36,7 @@ export class ViolationReview {
     this.start = start
     const { messages = 'shared', freeze = false, deepHash = false, vitals } = options
     // Real code always gets a copy of a message.
-    const nodes = plan.nodes ?? Object.keys(scenario.nodes)
+    const nodes = listPlanNodes(scenario, plan)
     const hasHandlers = nodes.some((id) => !scenario.nodes[id]!.definition.isReal)
     this.mutationOptions =
       (messages === 'shared' || messages === 'checked') && !freeze && hasHandlers

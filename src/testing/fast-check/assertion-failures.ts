@@ -45,7 +45,8 @@ export function announceAssertionFailure(
   { cause, found, folder }: { cause: unknown; found: string; folder: string | undefined },
 ): FailurePublisher {
   const { scenario, options } = context
-  const publisher = new FailurePublisher(scenario)
+  const fails = (each: Plan) => findFailure(context, each) !== null
+  const publisher = new FailurePublisher(scenario, undefined, fails)
   publisher.filter.learnFromRun(scenario, simulate(scenario, { plan, record: true }))
   publisher.filter.learn(cause)
   const corpus = typeof options.assert === 'function' ? folder : undefined
@@ -134,6 +135,7 @@ function createAssertionError(
     paragraphs,
     link,
     problems,
+    isStorable,
     saved = replayed,
   } = publisher.publish(record, page, [
     [
@@ -150,11 +152,12 @@ function createAssertionError(
     formatStepNote(located, saved ? {} : { failure: record }),
     saved?.isNew && savedNote,
     ...problems,
-    formatReplayCommand(
-      file === null ? [target, placeholderFileName] : [target],
-      file,
-      'Only this test evaluates the assertion. To list the events of its run',
-    ),
+    isStorable &&
+      formatReplayCommand(
+        file === null ? [target, placeholderFileName] : [target],
+        file,
+        'Only this test evaluates the assertion. To list the events of its run',
+      ),
   ]
   return new Error(addHiddenValuesNote(text.filter(Boolean).join('\n\n')), {
     cause: filter.hide(cause),

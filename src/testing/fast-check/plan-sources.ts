@@ -5,7 +5,7 @@
 import type * as fc from 'fast-check'
 import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import { listPlanNodes, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario, Swarm } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { findPlanScenario, findPlanSource } from './plans.ts'
@@ -50,7 +50,7 @@ export function recordParameters(
         ? generated
         : { ...generated, parameters: { ...Object.fromEntries(values), ...generated.parameters } }
     const intended = Object.keys(selectVariant(source, generated).nodes)
-    const actual = plan.nodes ?? Object.keys(selectVariant(scenario, plan).nodes)
+    const actual = listPlanNodes(selectVariant(scenario, plan), plan)
     firstNodes ??= intended
     if (equal(intended, firstNodes) || equal(intended, actual)) return plan
     throw new UsageError(

@@ -14,6 +14,7 @@ import { listRunDiagnostics } from '../../explore/batch-diagnostics.ts'
 import { listSeeds } from '../../explore/campaign.ts'
 import { formatSeedCount } from '../../explore/reason-text.ts'
 import { RegressionSearch } from '../../explore/regression/regression-search.ts'
+import { hasProperty } from '../../explore/replay/adapt-failure.ts'
 import { isShrunkPlan } from '../../explore/replay/failure-record.ts'
 import { restrictToFailure } from '../../explore/replay/replay.ts'
 import { namesSearch } from '../../explore/run-name.ts'
@@ -229,8 +230,10 @@ function checkSaved(
   options: UpholdOptions,
 ): Expectation {
   const { failure } = saved
-  const property = named ?? resolveProperty(scenario, failure.property)
-  if (failure.property !== property.name)
+  // If the scenario has lost the saved property, the named one or any other takes its place.
+  const isDeclared = hasProperty(scenario, failure)
+  const property = named ?? (isDeclared ? resolveProperty(scenario, failure.property) : null)
+  if (isDeclared && property && failure.property !== property.name)
     throw new UsageError(
       `Expected a saved run that violated '${property.name}', got one of '${failure.property}'.`,
     )
@@ -238,7 +241,8 @@ function checkSaved(
   // `.not` is about the plan itself.
   const search = state.isNot ? null : new RegressionSearch(checked)
   const record = search && saved.path === undefined ? expandToken(scenario, failure) : failure
-  const { finding, run, note, stale, skipped } = replaySavedFailure(checked, record, search)
+  const replayed = replaySavedFailure(checked, record, search)
+  const { finding, run, note, stale, skipped } = replayed
   // Otherwise the report has that run.
   if (finding !== 'violated' || state.isNot) runForDebugger(checked, run.plan)
   if (finding === 'upheld') {
@@ -247,10 +251,13 @@ function checkSaved(
     const hasOtherRegion = listHostDifferences(failure).some((setting) => setting !== 'node')
     if (skipped !== undefined) diagnostics.push(describeSkippedFault(saved.path, skipped))
     else if (stale !== undefined || search === null || hasOtherRegion) {
-      const recorded = simulate(restrictToFailure(checked, failure), {
-        plan: run.plan,
-        record: true,
-      })
+      const recorded = simulate(
+        restrictToFailure(checked, { ...failure, property: replayed.property }),
+        {
+          plan: run.plan,
+          record: true,
+        },
+      )
       diagnostics.push(describePassingReplay(saved, recorded, stale))
     }
     reportDiagnostics(scenario, diagnostics)
@@ -260,7 +267,7 @@ function checkSaved(
     text: () => {
       if (finding === 'undecided') return formatUndecided('The saved run')
       if (state.isNot)
-        return `Expected the saved run to violate '${property.name}' still, but the property holds in it now.`
+        return `Expected the saved run to violate '${property?.name ?? failure.property}' still, but the property holds in it now.`
       return whileMuted(() =>
         explainInTest(state, options, {
           keepsPlan: isShrunkPlan(failure, run.plan),

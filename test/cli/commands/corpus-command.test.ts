@@ -97,15 +97,14 @@ describe('the corpus', () => {
     expect((await command.run(['corpus', 'list'])).out).toMatch(/^\? .*In lock\.ts: /)
 
     command.write('lock.ts', lock(true, 'at most one holder'))
-    const unfit = await command.run(['run', 'lock.ts', '--seeds', '5'])
-    expect(unfit.code).toBe(2)
-    expect(unfit.out).toContain(
-      "cannot be replayed: Expected lock to have the property 'mutual exclusion'",
-    )
-    const dry = await command.run(['corpus', 'prune', '--dry-run'])
+    const renamed = await command.run(['run', 'lock.ts', '--seeds', '5'])
+    expect(renamed.code).toBe(0)
+    expect(renamed.out).toContain("is stale: the scenario has no property 'mutual exclusion'")
+    const dry = await command.run(['corpus', 'prune', '--passing', '--dry-run'])
     expect(dry.out).toMatch(/would remove corpus\/lock.*\n1 of 1 saved failures would be removed\n/)
-    expect(files()).toHaveLength(1)
     await command.run(['corpus', 'prune'])
+    expect(files()).toHaveLength(1)
+    await command.run(['corpus', 'prune', '--passing'])
     expect(files()).toHaveLength(0)
   })
 

@@ -72,7 +72,7 @@ describe.each(gallery.map((playable) => [playable.lecture!.name, playable] as co
         session.seek(plan.until)
         return session.violations.map((violation) => violation.property)
       }
-      expect(plan.nodes).toBeUndefined()
+      expect(plan.omittedNodes).toBeUndefined()
       expect(listViolated(bug)[0]).toBe(property)
       expect(listViolated('none')).toEqual([])
     })

@@ -9,7 +9,7 @@ import { formatFailureJson } from '../../../src/corpus/failure-json.ts'
 import { replaySaved } from '../../../src/corpus/replay-saved.ts'
 import { version } from '../../../src/corpus/version.ts'
 import { listSeeds, runCampaign } from '../../../src/explore/campaign.ts'
-import { addSchedule } from '../../../src/explore/regression/record-schedule.ts'
+import { addScheduleAndSteps } from '../../../src/explore/regression/record-schedule.ts'
 import { RegressionSearch } from '../../../src/explore/regression/regression-search.ts'
 import { ScheduledRun } from '../../../src/explore/regression/scheduled-run.ts'
 import { createFailureRecord } from '../../../src/explore/replay/create-failure-record.ts'
@@ -22,7 +22,7 @@ import { calmPlan, createAccount, lostAckPlan } from './account.ts'
 const account = createAccount()
 const source = { engine: version, scenario: 'account' }
 const unnamed = createFailureRecord(account, lostAckPlan, 'once', source)
-const failure = addSchedule(account, unnamed)
+const failure = addScheduleAndSteps(account, unnamed)
 const check = (scenario, record = failure) =>
   replaySaved(
     scenario,
@@ -57,7 +57,7 @@ describe('a run by name', () => {
       const edited = createAccount({ hasTelemetry: true })
       for (const seed of listSeeds(1, 10)) {
         const plan = { ...planOf(account, seed), ...network }
-        const { schedule } = addSchedule(account, { ...unnamed, plan })
+        const { schedule } = addScheduleAndSteps(account, { ...unnamed, plan })
         expect(new ScheduledRun(account, plan, schedule).execute().hash).toBe(
           simulate(account, { plan }).hash,
         )
@@ -110,7 +110,10 @@ describe('a saved failure whose plan passes', () => {
       seeds: listSeeds(1, 20),
       firstGuidedRun: null,
     }).failures
-    const record = addSchedule(lossy, createFailureRecord(lossy, runs[0].plan, 'once', source))
+    const record = addScheduleAndSteps(
+      lossy,
+      createFailureRecord(lossy, runs[0].plan, 'once', source),
+    )
     expect(check(createAccount({}, { faults: [] }), record).outcome).toBe('passes')
   })
 

@@ -11,7 +11,7 @@ import {
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { formatFailureJson } from '../../../src/corpus/failure-json.ts'
-import { addSchedule } from '../../../src/explore/regression/record-schedule.ts'
+import { addScheduleAndSteps } from '../../../src/explore/regression/record-schedule.ts'
 import { RegressionSearch } from '../../../src/explore/regression/regression-search.ts'
 import { createSavedSteps, StepReplay } from '../../../src/explore/regression/step-replay.ts'
 import { createFailureRecord } from '../../../src/explore/replay/create-failure-record.ts'
@@ -29,7 +29,7 @@ import {
 const rounds = createRounds()
 const [{ plan }] = findFailures(rounds)
 const source = { engine: '0.4.0', scenario: 'rounds' }
-const failure = addSchedule(rounds, createFailureRecord(rounds, plan, 'fits', source))
+const failure = addScheduleAndSteps(rounds, createFailureRecord(rounds, plan, 'fits', source))
 const check = (edit) =>
   new RegressionSearch(createRounds(edit), { failureCount: 50 }).check(failure)
 

@@ -63,7 +63,7 @@ describe('removing entries from a plan', () => {
   it('can remove a node with everything that refers to it', () => {
     expect(change(['n3'])).toEqual({
       ...plan,
-      nodes: ['n1', 'n2'],
+      omittedNodes: ['n3'],
       faults: [plan.faults[1], plan.faults[0]],
       operations: { n1: ['a', 'b'] },
       network: { latency: ms(1), pins: [plan.network!.pins[0]] },

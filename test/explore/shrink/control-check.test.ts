@@ -88,7 +88,7 @@ it('keeps a node without which the property fails from the start', () => {
     holds: [somebodyHolds],
   })
   const { plan } = shrink(lost, planOf(lost, 1), somebodyHolds.name)
-  expect(plan.nodes).toContain('n1')
+  expect(plan.omittedNodes).not.toContain('n1')
   expect(plan.faults.map(({ fault }) => 'node' in fault && fault.node)).toEqual(['n1'])
 })
 
@@ -103,7 +103,7 @@ it('keeps a node without which a view of the initial states throws', () => {
   ]
   const counted = { ...createScenario([]), holds }
   const plan = planOf(counted, 1)
-  expect(shrink(counted, plan, 'no ping is counted').plan.nodes).toEqual(['server', 'client'])
+  expect(shrink(counted, plan, 'no ping is counted').plan.omittedNodes).toEqual(['spare'])
   expect(() => simulate(counted, { plan: { ...plan, nodes: ['client'] } })).toThrow(UsageError)
 })
 

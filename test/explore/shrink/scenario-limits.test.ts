@@ -54,8 +54,8 @@ describe('a shrunk plan', () => {
       holds: [fewBoots],
     })
     const { plan } = shrink(world, planOf(world, 1), fewBoots.name)
-    expect(plan).toMatchObject({ nodes: ['n'], conditions: [0] })
-    expect(() => simulate(world, { plan: { ...plan, nodes: ['a'] } })).toThrow(
+    expect(plan).toMatchObject({ omittedNodes: ['a', 'b'], conditions: [0] })
+    expect(() => simulate(world, { plan: { ...plan, omittedNodes: ['b', 'n'] } })).toThrow(
       "Expected a fault to name a node of this run (a), got 'n'.",
     )
   })

@@ -1,6 +1,6 @@
 import { at, explain, ms, partition, partitions, simulate, uniform } from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import { addSchedule } from '../../../src/explore/regression/record-schedule.ts'
+import { addScheduleAndSteps } from '../../../src/explore/regression/record-schedule.ts'
 import { RegressionSearch } from '../../../src/explore/regression/regression-search.ts'
 import { createRecordFromExplanation } from '../../../src/explore/replay/create-failure-record.ts'
 import { SilenceTest } from '../../../src/explore/shrink/silence.ts'
@@ -17,7 +17,7 @@ it.each([false, true])('lost heartbeats do not replace paused ones (witness: %s)
   expect(explanation.overview.steps.map(({ text }) => text).join('\n')).toContain('writes: 4 → 5')
 
   const record = createRecordFromExplanation(explanation, { engine: '', scenario: 'failover' })
-  const saved = addSchedule(buggy, record)
+  const saved = addScheduleAndSteps(buggy, record)
   expect(simulate(fixed, { plan: saved.plan }).violations).toEqual([])
   expect(new RegressionSearch(fixed, { failureCount: 100 }).check(saved)).toMatchObject({
     status: 'stale',

@@ -76,6 +76,22 @@ it('a stored operation is restored as the value that was generated', () => {
   expect(workload.findChanged(stored)).toBeUndefined()
 })
 
+it('operations keep a null prototype and shared objects, in a run and in a file', {
+  tags: 'slow',
+}, async () => {
+  const { corpus } = createCorpus()
+  const account = Object.assign(Object.create(null), { balance: 1 })
+  const operations = fc.constant([{ account }, { account }])
+  const run = () =>
+    simulated({ title: 'aliases', seeds: 1, operations, corpus }, async (sim) => {
+      const [first, second] = sim.operations
+      if (first.account === second.account && !('toString' in first.account))
+        throw new Error('aliased')
+    })
+  await expect(run()).rejects.toThrow('Saved as')
+  await expect(run()).rejects.toThrow('still fails')
+})
+
 it('a seed generates the same values of any arbitrary each time', () => {
   const any = fc.anything({
     withBigInt: true,

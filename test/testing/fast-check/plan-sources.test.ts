@@ -56,7 +56,7 @@ describe('generated sizes', () => {
     const run = () => check(largest, { ...saving, corpus, plan: sized({ operations }) })
     expect(run).toThrow('Saved as')
     expect(readPlans()).toMatchObject([
-      { parameters: { size: 2 }, nodes: ['n1', 'client'], operations: { client: [100] } },
+      { parameters: { size: 2 }, omittedNodes: ['n2'], operations: { client: [100] } },
     ])
     expect(run).toThrow('saved before')
   })

@@ -213,6 +213,13 @@ describe('a saved failure', () => {
     )
   })
 
+  it('is checked against the other properties once its own is renamed', { tags: 'slow' }, () => {
+    const renamed = { ...lock, holds: [{ ...mutualExclusion, name: 'one holder' }] }
+    expect(renamed).not.toUphold({ token })
+    expect(renamed).not.toUphold('one holder', { token })
+    expect(messageOf(() => expect(renamed).toUphold({ token }))).toContain('one holder')
+  })
+
   it('applies to one property only', () => {
     const other = always('other', client, () => true)
     expect(messageOf(() => expect(lock).toUphold(other, { token }))).toBe(
@@ -271,7 +278,7 @@ describe('the corpus', () => {
       expect(persistentLock).toUphold(mutualExclusion, { seeds: 1, corpus, file })
     writeFileSync(path(), fits.replaceAll('"server"', '"waiter"'))
     expect(messageOf(upheld)).toMatch(
-      /^The saved failure .* cannot be replayed: Expected .*'waiter'[\s\S]*corpus prune$/,
+      /^The saved failure .* cannot be replayed: Expected .*'waiter'[\s\S]*delete the file\.$/,
     )
     writeFileSync(path(), fits.slice(0, 40))
     expect(messageOf(upheld)).toMatch(

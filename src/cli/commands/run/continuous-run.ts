@@ -7,7 +7,6 @@ import {
   ParallelCampaign,
   type ScenarioOutcome,
 } from '../../../runner/campaign/parallel-campaign.ts'
-import { saveIfNew } from '../../../runner/campaign/saved-failures.ts'
 import {
   runGenerations,
   type ScheduledGeneration,
@@ -73,9 +72,7 @@ export const runContinuously: RunMode = async (
       nextFlushTime = startTime
       if (settings.onFailure) settings.onFailure(failure, loaded)
       else session.printFailure(loaded.file.name, failure)
-      const saved =
-        options.corpus === false ? [] : saveIfNew(loaded, failure, session.replayed, options.corpus)
-      if (saved.length > 0) session.warn(saved.join('\n').trim())
+      session.saveAtOnce(loaded, failure)
     },
   }
   const { strategy, until } = settings

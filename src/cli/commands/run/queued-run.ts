@@ -1,16 +1,17 @@
 import { setMaxListeners } from 'node:events'
-import { saveFailure } from '../../../corpus/corpus.ts'
 import { createFailureSource } from '../../../corpus/host.ts'
+import { findUnstorable } from '../../../corpus/read-back.ts'
 import { createReplayArgument } from '../../../corpus/replay-argument.ts'
 import { formatCommand } from '../../../corpus/shell-command.ts'
 import { encodeToken } from '../../../corpus/token.ts'
 import type { Failure } from '../../../explore/batch.ts'
-import { addSchedule } from '../../../explore/regression/record-schedule.ts'
 import { createFailureRecord } from '../../../explore/replay/create-failure-record.ts'
+import type { FailureRecord } from '../../../explore/replay/failure-record.ts'
 import { formatRunName } from '../../../explore/run-name.ts'
 import { isKnown } from '../../../runner/campaign/saved-failures.ts'
 import { openQueueWorkers } from '../../../runner/distributed/queue-workers.ts'
 import type { LoadedScenario } from '../../../runner/loader/scenario-loader.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { parseTime } from '../../../simulator/kernel/time.ts'
 import { planOf } from '../../../simulator/simulation/scenario/plan.ts'
 import type { ExitCode } from '../../exit-codes.ts'
@@ -26,7 +27,7 @@ export async function runOnQueue(
   mode: RunMode,
 ): Promise<ExitCode> {
   const { scenarios, options, session, settings } = request
-  const { signal, stall } = session
+  const { signal, stall, saver } = session
   const budget = options.budget === undefined ? null : parseTime(options.budget)
   const files = scenarios.map(({ file }) => file)
   const workers = await openQueueWorkers({
@@ -37,7 +38,15 @@ export async function runOnQueue(
   })
   session.handleSigterm()
   setMaxListeners(0, signal)
-  const shrink = async ({ seed, plan, property }: Failure, { file, scenario }: LoadedScenario) => {
+  /** Returns the argument of `replay`. */
+  const keep = async (loaded: LoadedScenario, shrunk: FailureRecord) => {
+    const record = await saver.prepare(loaded, { shrunk })
+    return options.corpus === false
+      ? createReplayArgument(encodeToken(record))
+      : saver.save(loaded, record, options.corpus).path
+  }
+  const shrink = async ({ seed, plan, property }: Failure, loaded: LoadedScenario) => {
+    const { file, scenario } = loaded
     const title = `${file.name}, ${formatRunName(seed)}`
     try {
       // A failure has its own plan (the run's inputs) only if no seed reproduces it.
@@ -47,6 +56,8 @@ export async function runOnQueue(
         property,
         createFailureSource(file.name),
       )
+      const problem = findUnstorable(planOf(scenario, seed))
+      if (problem !== null) throw new UsageError(problem)
       const shrinkRequest = {
         failure: original,
         budget,
@@ -55,12 +66,10 @@ export async function runOnQueue(
       }
       const { failure, text } = await workers.shrink(file, shrinkRequest, signal)
       if (failure === null) return session.warn(`${title} is not shrunk: ${text}`)
-      const replayTarget =
-        options.corpus === false
-          ? createReplayArgument(encodeToken(failure))
-          : saveFailure(options.corpus, addSchedule(scenario, failure)).path
-      session.warn(
-        `\n${title}, shrunk by a worker:\n${text}\n\nTo see it again:\n  ${formatCommand('replay', replayTarget)}\n`,
+      session.warn(`\n${title}, shrunk by a worker:\n${text}\n`)
+      await keep(loaded, failure).then(
+        (target) => session.warn(`To see it again:\n  ${formatCommand('replay', target)}\n`),
+        (error: Error) => session.warn(`${title} is not saved: ${error.message}`),
       )
     } catch (error) {
       if (!signal.aborted) session.warn(`${title} is not shrunk: ${(error as Error).message}`)
@@ -77,6 +86,7 @@ export async function runOnQueue(
     const exitCode = await mode({ ...request, settings: { ...settings, onFailure } }, workers)
     if (shrinking.size > 0) session.warn('Workers are still shrinking (Ctrl-C to stop).')
     await Promise.all(shrinking)
+    await saver.addSteps(signal)
     return exitCode
   } finally {
     await workers.end()

@@ -1,15 +1,15 @@
 import { setImmediate } from 'node:timers/promises'
 import { writeFileAtomically } from '../../../corpus/atomic-write.ts'
-import { readCorpus, type SavedFailure, type UnreadableFile } from '../../../corpus/corpus.ts'
-import { formatTestCommand } from '../../../corpus/inline-failure.ts'
+import { readCorpus, type UnreadableFile } from '../../../corpus/corpus.ts'
 import { isUnexpectedFailure, type SavedOutcome } from '../../../corpus/replay-saved.ts'
 import { formatCommand } from '../../../corpus/shell-command.ts'
 import { commandFilter } from '../../../credentials/credential-filter.ts'
-import type { Failure } from '../../../explore/batch.ts'
+import { type Failure, firstFailures } from '../../../explore/batch.ts'
 import { describeCause } from '../../../explore/explain/states-read.ts'
 import { describeFaultRate } from '../../../explore/guided/fault-rate.ts'
 import { formatFailureLine } from '../../../runner/campaign/failure-line.ts'
 import { checkReproducible } from '../../../runner/campaign/failure-recheck.ts'
+import { FailureSaver } from '../../../runner/campaign/failure-saver.ts'
 import { countSeeds, type SeedRange } from '../../../runner/campaign/generations.ts'
 import type {
   CampaignOptions,
@@ -19,14 +19,13 @@ import { formatRunOutput } from '../../../runner/campaign/quiet-runs.ts'
 import {
   addStaleFailures,
   replaySavedFailures,
-  saveFailures,
+  saveIfNew,
 } from '../../../runner/campaign/saved-failures.ts'
 import { describeSlowProperty } from '../../../runner/campaign/slow-property.ts'
-import { hasScenarioFile, type ScenarioFile } from '../../../runner/loader/scenario-files.ts'
-import { type LoadedScenario, loadScenario } from '../../../runner/loader/scenario-loader.ts'
+import type { LoadedScenario } from '../../../runner/loader/scenario-loader.ts'
 import type { ExportTarget } from '../../../runner/reports/export-file.ts'
 import { exportRun } from '../../../runner/reports/run-export.ts'
-import { groupBy, sumBy } from '../../../simulator/data/collections.ts'
+import { sumBy } from '../../../simulator/data/collections.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
 import { type Micros, parseTime } from '../../../simulator/kernel/time.ts'
 import { hasExternalNodes } from '../../../simulator/simulation/scenario/event-cost.ts'
@@ -58,6 +57,7 @@ import { formatJunit } from '../../reporters/junit.ts'
 import { printJson } from './run-json.ts'
 import { type ProgressGoal, RunProgress } from './run-progress.ts'
 import { decideOutcome, GAVE_UP, selectExitCode } from './run-verdict.ts'
+import { describeOrphans, listOrphans, selectSavedFailures } from './saved-selection.ts'
 
 /** The reporting options shared by `run` and `merge`. */
 export interface ReportingOptions extends ReporterOptions, ExportOptions {
@@ -91,6 +91,7 @@ export class RunSession {
   readonly replayed: SavedOutcome[] = []
   /** Watchdog timeout, in ms. */
   readonly stall: number
+  readonly saver: FailureSaver
   private readonly controller = new AbortController()
   readonly signal: AbortSignal = this.controller.signal
   private readonly options: ReportingOptions
@@ -98,6 +99,8 @@ export class RunSession {
   private readonly reporters: Reporters
   private readonly progress = new RunProgress()
   private readonly startTime = Date.now()
+  /** Settles when the failures that were given to `saveAtOnce` are saved. */
+  private saving: Promise<void> = Promise.resolve()
   private scenarios: readonly LoadedScenario[] = []
   private unreadable: readonly UnreadableFile[] = []
 
@@ -106,6 +109,7 @@ export class RunSession {
     this.options = options
     this.exportTo = parseExportTarget(options)
     this.stall = parseTime(options.stall) / 1000
+    this.saver = new FailureSaver(this.stall)
     requireReportName(options.report)
     this.reporters = parseReporters(options)
   }
@@ -117,16 +121,12 @@ export class RunSession {
       options.corpus === false ? { saved: [], unreadable: [] } : readCorpus(options.corpus)
     this.scenarios = selected
     this.unreadable = corpus.unreadable
-    // Inline tests have no scenario file.
-    for (const [name, [first]] of groupBy(corpus.saved, ({ failure }) => failure.scenario))
-      if (!hasScenarioFile(name) && !formatTestCommand(first!.failure, ''))
-        this.warn(
-          `Warning: the saved failures of '${name}' are not replayed, because no such scenario exists. If it was renamed, change "scenario" in their files; otherwise delete them.`,
-        )
+    const orphans = listOrphans(corpus.saved)
+    for (const warning of describeOrphans(orphans)) this.warn(warning)
     createInterruptSignal(this.controller)
     for (const loaded of selected) {
       if (signal.aborted) break
-      const saved = await selectSavedFailures(corpus.saved, loaded.file)
+      const saved = await selectSavedFailures(corpus.saved, orphans, loaded)
       if (saved.length === 0) continue
       this.progress.line.show(
         () => `${pluralize(saved.length, 'saved failure')} first: ${loaded.file.name}`,
@@ -160,6 +160,32 @@ export class RunSession {
   printFailure(scenario: string, failure: Failure): void {
     this.progress.skipAnnouncement(scenario)
     this.warn(formatFailureLine(scenario, failure))
+  }
+
+  /** Saves a failure while the campaign goes on. */
+  saveAtOnce(loaded: LoadedScenario, failure: Failure): void {
+    this.saving = this.saving.then(async () => {
+      const lines = await this.save(loaded, [failure], true)
+      if (lines.length > 0) this.warn(lines.join('\n').trim())
+    })
+  }
+
+  /** Returns the lines to print. */
+  private async save(
+    loaded: LoadedScenario,
+    failures: readonly Failure[],
+    needsNewThread: boolean,
+  ): Promise<string[]> {
+    const {
+      options: { corpus: folder },
+      saver,
+      replayed,
+    } = this
+    if (folder === false) return []
+    const lines: string[] = []
+    for (const failure of failures)
+      lines.push(...(await saveIfNew(loaded, failure, { saver, folder, replayed, needsNewThread })))
+    return lines
   }
 
   /** Prints report text, to standard error if standard output carries JSON or XML. */
@@ -222,6 +248,7 @@ export class RunSession {
       console.error(
         `Stopped: ${done}${seeds ? ` of ${scenarioCount * countSeeds(seeds)}` : ''} runs were done.`,
       )
+    await this.saver.addSteps(signal)
     return code
   }
 
@@ -258,18 +285,20 @@ export class RunSession {
     outcomes: readonly ScenarioOutcome[],
     until: Micros | undefined,
   ): Promise<string[][]> {
-    const { options, signal, replayed, stall } = this
+    const { options, signal, stall } = this
     const mayRun = !signal.aborted && !options.runsNothing
     const replayWarnings = mayRun ? await checkFailuresReproduce(outcomes, { until, stall }) : []
-    return outcomes.map((outcome, index) => {
-      const saved =
-        options.corpus === false
-          ? formatUnsavedHint(outcome)
-          : saveFailures(outcome, replayed, options.corpus)
+    await this.saving
+    const reports: string[][] = []
+    for (const [index, outcome] of outcomes.entries()) {
       const warning = replayWarnings[index] ?? null
       // Describing the cause reruns the plan (the run's inputs) without a watchdog. That is safe
       // only if the failure reproduces and no run hung or was nondeterministic.
       const canRerun = mayRun && outcome.runError === null && warning === null
+      const saved =
+        options.corpus === false
+          ? formatUnsavedHint(outcome)
+          : await this.save(outcome, firstFailures(outcome.batch), !canRerun)
       const describe = (failure: Failure) => {
         if (!canRerun) return getMessage(failure)
         const { scenario } = outcome
@@ -286,13 +315,14 @@ export class RunSession {
       }
       const { printingPlan, batch } = outcome
       const hasOtherOutput = canRerun && printingPlan !== undefined && batch.failures.length === 0
-      return [
+      reports.push([
         ...(hasOtherOutput ? formatRunOutput(outcome.scenario, printingPlan) : []),
         ...formatFailureReport(outcome, warning, describe),
         ...saved,
         ...formatStuckSeed(outcome),
-      ]
-    })
+      ])
+    }
+    return reports
   }
 
   /** Writes the files of `--report` and `--export`, and returns the message about each. */
@@ -328,22 +358,6 @@ export class RunSession {
     if (junit.path === null) process.stdout.write(xml)
     else writeFileAtomically(junit.path, xml, 'the JUnit report')
   }
-}
-
-/**
- * Returns a scenario's saved failures, except those found with other values than `--param` sets.
- */
-async function selectSavedFailures(
-  corpus: readonly SavedFailure[],
-  { name, path, parameters }: ScenarioFile,
-): Promise<SavedFailure[]> {
-  const saved = corpus.filter(({ failure }) => failure.scenario === name)
-  if (parameters === undefined) return saved
-  const defaults = (await loadScenario({ name, path })).variable?.parameters
-  return saved.filter(({ failure }) => {
-    const values = { ...defaults, ...failure.plan.parameters }
-    return Object.entries(parameters).every(([key, value]) => values[key] === value)
-  })
 }
 
 /**

@@ -68,6 +68,8 @@ export interface Plan {
    * @defaultValue all
    */
   readonly nodes?: readonly string[]
+  /** Nodes that take no part, such as those that shrinking has removed. */
+  readonly omittedNodes?: readonly string[]
   /** An earlier end time in µs. Liveness properties are then not evaluated. */
   readonly until?: Micros
   /** A deterministic network that replaces the scenario's. */
@@ -119,6 +121,27 @@ export interface OtherChance {
 export function planOf(scenario: Scenario, seed: Seed | RandomSource): Plan {
   const chosen = isRandomSource(seed) ? seed.int(0, 4_294_967_295) : seed
   return runAsActivity(activities.planning, () => createPlanWithout([], scenario, chosen))
+}
+
+/** @param scenario The variant for the plan. */
+export function listPlanNodes(
+  scenario: Scenario,
+  { nodes = Object.keys(scenario.nodes), omittedNodes }: Plan,
+): readonly string[] {
+  return omittedNodes === undefined ? nodes : nodes.filter((id) => !omittedNodes.includes(id))
+}
+
+/**
+ * Returns the plan without the other nodes of its variant. It names those, and not the ones that
+ * remain, so that a node which the scenario gains later takes part.
+ */
+export function keepOnlyNodes(
+  scenario: Scenario,
+  { nodes: _nodes, ...plan }: Plan,
+  remaining: readonly string[],
+): Plan {
+  const omittedNodes = Object.keys(scenario.nodes).filter((id) => !remaining.includes(id))
+  return { ...plan, omittedNodes }
 }
 
 /** Returns the plan that the seed of a saved plan gives. */
@@ -232,6 +255,7 @@ const checkPlanFields = is.options<Plan>({
   operations: is.record(is.satisfying('a list', Array.isArray)),
   initial: is.record(is.anything),
   nodes: is.list(is.name()),
+  omittedNodes: is.list(is.name()),
   until: is.number({ min: 0 }),
   network: is.anything,
   pins: is.anything,
@@ -270,7 +294,7 @@ export function validatePlan(declared: Scenario, plan: Plan): void {
       throw invalid(
         `Expected plan.${list} to be a list, as planOf(scenario, seed) gives it, got ${JSON.stringify(plan[list])}.`,
       )
-  const nodes = plan.nodes ?? ids
+  const nodes = listPlanNodes(scenario, plan)
   for (const id of [
     ...nodes,
     ...Object.keys(plan.operations ?? {}),

@@ -11,7 +11,7 @@ import { pinMessagesUntil } from './pins.ts'
 export function createFuturePlan(past: Recording, at: Micros, alternative: Plan): Plan {
   const { until: _until, network, pins, ...plan } = past.plan
   // A plan with a subset of the nodes keeps its own faults, since the others may name absent nodes.
-  const laterFaultSource = plan.nodes === undefined ? alternative : past.plan
+  const laterFaultSource = (plan.nodes ?? plan.omittedNodes) ? past.plan : alternative
   return {
     ...plan,
     faults: [

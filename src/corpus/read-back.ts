@@ -1,0 +1,49 @@
+// What is saved must be what ran. So before a failure is saved, or printed as a token, it is written
+// as text, read back and run.
+
+import { type FailureRecord, parseFailure } from '../explore/replay/failure-record.ts'
+import { attemptTrial, restrictToProperty } from '../explore/shrink/trial-runner.ts'
+import { prepareReport } from '../simulator/kernel/report-runs.ts'
+import type { Plan } from '../simulator/simulation/scenario/plan.ts'
+import { describeUnstorablePlan } from '../simulator/simulation/scenario/plan-json.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../simulator/simulation/simulate.ts'
+import type { SimulationOptions } from '../simulator/simulation/simulation.ts'
+import { formatFailureJson } from './failure-json.ts'
+
+interface ReadBackOptions extends Pick<SimulationOptions, 'vitals'> {
+  /** Evaluates the failure of an `assert` function, which no property shows. */
+  readonly failsAssertion?: ((plan: Plan) => boolean) | undefined
+}
+
+/** Returns text that says why a stored failure would not repeat its run; `null` if it would. */
+export function findStorageProblem(
+  scenario: Scenario,
+  failure: FailureRecord,
+  { failsAssertion, ...watchdog }: ReadBackOptions = {},
+): string | null {
+  const { plan, original = plan, property, hash } = failure
+  const unstorable = findUnstorable(plan) ?? findUnstorable(original)
+  if (unstorable !== null) return unstorable
+  const checked = restrictToProperty(scenario, property)
+  const execute = (each: Plan) =>
+    prepareReport(() => attemptTrial(() => simulate(checked, { ...watchdog, plan: each })))
+  const stored = parseFailure(formatFailureJson(failure), 'the failure').plan
+  const run = execute(stored)
+  const fails = failure.failsAssertion
+    ? (failsAssertion?.(stored) ?? true)
+    : run?.violations.some((violation) => violation.property === property)
+  if (fails && run?.hash === hash) return null
+  if (execute(plan)?.hash === hash)
+    return `read back, its plan ${fails ? 'has another run' : 'passes'}. An operation depends on more than its contents, such as being the same object as a constant. ${advice}`
+  // Storing has lost nothing. The code keeps something from run to run.
+  return fails ? null : 'it does not fail when it is run again.'
+}
+
+const advice = 'Make the operations plain data.'
+
+/** The part of {@link findStorageProblem} that needs no run. */
+export function findUnstorable(plan: Plan): string | null {
+  const reason = describeUnstorablePlan(plan)
+  return reason && `${reason}. ${advice}`
+}

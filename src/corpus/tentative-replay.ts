@@ -1,0 +1,68 @@
+// Replays a saved failure that may belong to another scenario, as after its file has been renamed.
+
+import { allowedFaults } from '../explore/batch.ts'
+import { findDisallowedFault } from '../explore/regression/disallowed-fault.ts'
+import type { RegressionSearch } from '../explore/regression/regression-search.ts'
+import { hasProperty } from '../explore/replay/adapt-failure.ts'
+import type { FailureRecord } from '../explore/replay/failure-record.ts'
+import { digestMessage, getOwnMessage } from '../explore/replay/message-summary.ts'
+import { equal } from '../simulator/data/equal.ts'
+import { faultLabel } from '../simulator/faults/label.ts'
+import { UsageError } from '../simulator/kernel/errors.ts'
+import { SharingError } from '../simulator/simulation/isolation/object-contents.ts'
+import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
+import { restoreDrawnPlan } from '../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import type { SimulationOptions } from '../simulator/simulation/simulation.ts'
+import { type CheckedFailure, isStillFailing } from './checked-failure.ts'
+import { checkSavedFailure } from './replay-saved.ts'
+
+/**
+ * Returns `null` unless the failure recurs, and is one of this scenario: its run is the saved one, or
+ * the scenario allows its faults.
+ * @throws SharingError if nodes share memory, which could hide the failure.
+ */
+export function checkTentatively(
+  scenario: Scenario,
+  failure: FailureRecord,
+  search: RegressionSearch | null,
+  options: SimulationOptions = {},
+): CheckedFailure | null {
+  try {
+    const isPossible = allowsFaultKinds(scenario, failure)
+    const hasName = hasProperty(scenario, failure)
+    const checked = checkSavedFailure(
+      scenario,
+      failure,
+      isPossible && hasName ? search : null,
+      options,
+    )
+    const { outcome, run } = checked.result
+    if (!isStillFailing(checked.result)) return null
+    if (outcome === 'reproduced') return checked
+    // Every scenario has `no-crash`, and the operations of another may make correct code throw.
+    const isSameFailure =
+      failure.property === noCrash.name
+        ? digestMessage(getOwnMessage(run.violations[0]!)) === failure.messageDigest
+        : hasName
+    return isPossible && (isSameFailure || couldGenerate(scenario, failure)) ? checked : null
+  } catch (error) {
+    if (error instanceof UsageError && !(error instanceof SharingError)) return null
+    throw error
+  }
+}
+
+function allowsFaultKinds(scenario: Scenario, { plan }: FailureRecord): boolean {
+  const allowed = [...allowedFaults(scenario)]
+  // Shrinking turns these faults into the loss or the delay of single messages.
+  if (allowed.some((label) => /^(?:partition|degrade|clog)/.test(label)))
+    allowed.push('loss', 'delay')
+  return plan.faults.every(({ fault }) => allowed.includes(faultLabel(fault)))
+}
+
+function couldGenerate(scenario: Scenario, { plan, original = plan }: FailureRecord): boolean {
+  return (
+    equal(original.operations, restoreDrawnPlan(scenario, original).operations) &&
+    findDisallowedFault(scenario, plan) === undefined
+  )
+}
