@@ -84,9 +84,11 @@ export function countPossibleFaults(
 }
 
 /** Calls that are sent together share a delay or silence, but their connection can end at each. */
-function identifyEffect(fault: CallFault, { connection }: Call, at: Micros): unknown {
+function identifyEffect(fault: CallFault, { connection, protocol }: Call, at: Micros): unknown {
   const { action, phase } = fault
-  if (isNodeAction(action) && !fault.before && !fault.tears) return [at, action]
+  // A stop at a file's write comes before the messages of that instant, such as an acknowledgement.
+  if (isNodeAction(action) && !fault.before && !fault.tears)
+    return [at, action, protocol === 'file']
   const isShared =
     connection !== '' &&
     (action.type === 'hold' || (action.type === 'disconnect' && action.how === 'silence'))

@@ -175,3 +175,15 @@ test('a caller is soon paused at each distinct write, and at the call before it'
   // Beyond the first of each link, they take nothing from the budget of the other faults.
   expect(paused.filter((trial) => getTrialTier(trial) === 'main').length).toBeLessThan(5)
 })
+
+test('a stop after a reply is tried, although a file was written at the same instant', () => {
+  const [order] = createCalls(['user api order'])
+  const [write] = createCalls(['api api writeFile'], { protocol: 'file', expectsReply: false })
+  const { planner } = plan([], 0, [order, { ...write, request: order.reply, reply: null }])
+  const crashes = planner.queue
+    .listRemaining()
+    .filter(({ fault }) => fault.action.type === 'crash' && !fault.before)
+  expect(crashes.map(({ fault }) => `${fault.name} ${fault.phase}`)).toEqual(
+    expect.arrayContaining(['writeFile request', 'order reply']),
+  )
+})
