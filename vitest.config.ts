@@ -54,7 +54,9 @@ const withSources = (mode: string) => ({
     // Prints failures and a summary.
     reporters: ['minimal', './config/slow-tests-reporter.ts'],
     globalSetup:
-      mode === 'installed' ? ['test/installed/tarball.ts'] : ['config/hide-announcements.ts'],
+      mode === 'installed'
+        ? ['test/installed/tarball.ts']
+        : ['config/hide-announcements.ts', 'config/build-for-tests.ts'],
     tags: [
       { name: 'slow', description: 'Takes seconds: left to npm run test:slow.' },
       {
@@ -94,8 +96,7 @@ const withSources = (mode: string) => ({
     experimental: { fsModuleCache: true },
     // One for each core: most tests wait for processes that they have started.
     maxWorkers: '100%',
-    // A machine may be slow, and no test is about time. Before the first tests of commands, the
-    // package is built.
+    // A machine may be slow, and no test is about time.
     testTimeout: 120_000,
     hookTimeout: 600_000,
     expect: { poll: { timeout: 60_000 } },

@@ -2,11 +2,14 @@ import {
   cpSync,
   existsSync,
   mkdirSync,
+  mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
   rmSync,
+  statSync,
   symlinkSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
@@ -17,55 +20,36 @@ const cacheFolder = resolve('node_modules/.cache/lightcone-built')
 /** Computed once in each process, because it reads every source file. */
 let sourcesHash: string | undefined
 
+/** A run of the tests marks its build as used, and none lasts this long. */
+const unusedMsMax = 12 * 60 * 60 * 1_000
+
 /**
- * Returns the folder of the built package. It is built once for all test files, and again when the
- * sources change.
+ * Returns the folder of the package, built from the current sources. It needs no lock: each process
+ * builds in a folder of its own, and the first to finish publishes it by renaming.
  */
 export function builtPackage(): string {
   sourcesHash ??= hashInputs()
   const built = join(cacheFolder, sourcesHash)
-  const unfinished = `${built}.unfinished`
-  while (!existsSync(built)) {
-    if (!tryAcquireBuildLock(unfinished))
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100)
-    // The lock may have been free because another process has just finished the build.
-    else if (existsSync(built)) remove(unfinished)
-    else replaceBuilds(unfinished, built)
-  }
+  if (!existsSync(built)) publishBuild(built)
+  utimesSync(built, new Date(), new Date())
   return built
 }
 
-/** Needs the lock, which the rename releases. Deletes the builds of all other sources. */
-function replaceBuilds(unfinished: string, built: string): void {
-  try {
-    for (const name of readdirSync(cacheFolder))
-      if (!name.endsWith('.unfinished')) remove(join(cacheFolder, name))
-    build(unfinished)
-    renameSync(unfinished, built)
-  } catch (error) {
-    remove(unfinished)
-    throw error
+function publishBuild(built: string): void {
+  mkdirSync(cacheFolder, { recursive: true })
+  for (const path of readdirSync(cacheFolder).map((name) => join(cacheFolder, name))) {
+    const usedAt = statSync(path, { throwIfNoEntry: false })?.mtimeMs
+    if (usedAt !== undefined && Date.now() - usedAt > unusedMsMax) remove(path)
   }
-}
-
-/** Returns true if this process should build. Removes the lock of a process that has died. */
-function tryAcquireBuildLock(unfinished: string): boolean {
-  const builder = join(unfinished, 'builder')
+  const own = mkdtempSync(`${built}-`)
   try {
-    mkdirSync(cacheFolder, { recursive: true })
-    mkdirSync(unfinished)
-    writeFileSync(builder, `${process.pid}`)
-    return true
+    build(own)
+    renameSync(own, built)
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
+    if (!existsSync(built)) throw error
+  } finally {
+    remove(own)
   }
-  try {
-    process.kill(Number(readFileSync(builder, 'utf8')), 0)
-  } catch (error) {
-    // The builder has finished, or has not yet written its process ID.
-    if ((error as NodeJS.ErrnoException).code === 'ESRCH') remove(unfinished)
-  }
-  return false
 }
 
 function build(folder: string): void {
