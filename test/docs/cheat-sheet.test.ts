@@ -5,13 +5,13 @@ import { readManual } from './pages.ts'
 import { createVitestProject } from './vitest-project.ts'
 
 const page = readManual().find(({ path }) => path === 'docs/cheat-sheet.md')
-const [correct, gossip, charge, seats, tickets] = extractExamples(page, 'independent')
+const [correct, gossip, charge, counter, seats, tickets] = extractExamples(page, 'independent')
 
-test('the four examples pass', { tags: 'slow' }, () => {
-  expect(createVitestProject()(correct.files)).toMatchObject({ success: true, numPassedTests: 4 })
+test('the five examples pass', { tags: 'slow' }, () => {
+  expect(createVitestProject()(correct.files)).toMatchObject({ success: true, numPassedTests: 5 })
 })
 
-test.for(Object.entries({ gossip, charge, seats, tickets }))(
+test.for(Object.entries({ gossip, charge, counter, seats, tickets }))(
   'the bug of %s is reported as shown',
   { tags: 'slow' },
   ([name, { files, failure }]) => {
