@@ -113,7 +113,10 @@ export class RunSelection {
 function createBranch({ recording, live }: ShownRun, changes: readonly Change[]): Branch {
   try {
     const plan = applyChanges(recording.plan, changes, live!)
-    return { run: createShownRun('branch', live!.record(plan), live) }
+    const recorded = live!.record(plan)
+    const isUndecided = recorded.verdict === 'passed' && live!.decide(plan) === 'undecided'
+    const verdict = isUndecided ? 'undecided' : recorded.verdict
+    return { run: createShownRun('branch', { ...recorded, verdict }, live) }
   } catch (error) {
     if (error instanceof Error) return { problem: error.message }
     throw error

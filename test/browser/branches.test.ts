@@ -1,5 +1,6 @@
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { exitCodes } from '../../src/cli/exit-codes.ts'
 import { BuiltCommand } from '../cli/built-command.ts'
 import { readLabels } from './legibility.ts'
 import { lowScreen, openReport } from './opened-report.ts'
@@ -203,4 +204,19 @@ test('the page of a saved failure that is fixed has the verdict of its command',
   expect(report.out).toMatch(/^passed after/m)
   expect((await readShownRun(report.page)).verdict).toBe('passed')
   await report.page.close()
+})
+
+test('a diagnostic that is an error leaves a branch undecided, as on the command line', async () => {
+  const levels = "diagnostics: { 'unhandled-message': 'error' }"
+  const source = createBank(`faults: [at(ms(80), crash('client'))], ${levels}`)
+  command.write('misspelt.ts', source.replace('deposit(state', 'depsit(state'))
+  const args = ['replay', 'misspelt.ts', '--seed', '1']
+  const { page } = await open(args)
+  expect((await readShownRun(page)).verdict).toBe('undecided')
+  await openPanel(page, 'What if')
+  await click(page, 'without')
+  expect(await page.locator('.run-switch label').last().textContent()).toBe('branch undecided')
+  for (const words of [[...args, '--without', 'fault#1'], await readArguments(page)])
+    expect((await command.run(words)).code).toBe(exitCodes.undecided)
+  await page.close()
 })

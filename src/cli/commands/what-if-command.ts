@@ -3,15 +3,18 @@
 
 import { createReplayArgument } from '../../corpus/replay-argument.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
+import { listRunDiagnostics } from '../../explore/batch-diagnostics.ts'
 import type { WhatIf } from '../../explore/replay/what-if.ts'
+import { decideRun } from '../../explore/verdict.ts'
 import { runWithFreshState } from '../../runner/threads/thread-task.ts'
 import type { WhatIfResult, WhatIfTask } from '../../runner/workers/what-if-worker.ts'
 import { describeTimedFault } from '../../simulator/faults/describe.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { parseFault, parseTimedFault } from '../../simulator/faults/parse.ts'
+import { formatDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { parseTime } from '../../simulator/kernel/time.ts'
-import { type ExitCode, exitCodes } from '../exit-codes.ts'
+import { type ExitCode, exitCodesByVerdict } from '../exit-codes.ts'
 import type { ReplayTarget } from '../options/run-selection.ts'
 import { colorize } from '../output/colors.ts'
 import { console } from '../output/console.ts'
@@ -56,7 +59,7 @@ function hasTime(text: string): boolean {
  * (`difference.divergence`).
  */
 export async function runWhatIf(
-  { file, seed, failure, planned, stall }: ReplayTarget,
+  { file, scenario, seed, failure, planned, stall }: ReplayTarget,
   change: WhatIf,
 ): Promise<ExitCode> {
   const task = { file, seed, failure, planned, change }
@@ -65,6 +68,11 @@ export async function runWhatIf(
   })
   const { previousViolations, run, script, dueFaults, difference, token } = result
   const violated = run.violations.map(({ property }) => property)
+  const { verdict, diagnostics } = decideRun(
+    scenario,
+    run.verdict,
+    listRunDiagnostics(scenario, run),
+  )
   const changes = [
     ...change.without.map((part) => `without ${part}`),
     ...change.inject.map(describeTimedFault),
@@ -76,12 +84,13 @@ export async function runWhatIf(
       ...previousViolations
         .filter((name) => !violated.includes(name))
         .map((name) =>
-          run.verdict === 'undecided'
+          verdict === 'undecided'
             ? colorize('yellow', `? '${name}' is undecided in the changed run.`)
             : colorize('green', `✓ '${name}' holds in the changed run.`),
         ),
       ...run.violations.flatMap((violation) => describeViolation(violation)),
       formatRunSummary(run),
+      ...diagnostics.map(formatDiagnostic),
       '',
       ...(difference === null
         ? ['It is the same run.']
@@ -93,5 +102,5 @@ export async function runWhatIf(
         : ['', `To replay that:\n  ${formatCommand('replay', createReplayArgument(token))}`]),
     ].join('\n'),
   )
-  return run.verdict === 'passed' ? exitCodes.ok : exitCodes[run.verdict]
+  return exitCodesByVerdict[verdict]
 }

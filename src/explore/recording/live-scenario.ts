@@ -3,8 +3,10 @@ import { type Plan, planOf, type Seed } from '../../simulator/simulation/scenari
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
+import { listRunDiagnostics } from '../batch-diagnostics.ts'
 import { removeEarlyEnd } from '../replay/what-if.ts'
 import { restrictToProperty } from '../shrink/trial-runner.ts'
+import { decideRun, type Verdict } from '../verdict.ts'
 import { type Recording, recordRun } from './recording.ts'
 import { Rewinder } from './rewinder.ts'
 
@@ -29,6 +31,8 @@ export interface LiveScenario {
   fails(plan: Plan, property: string): boolean
   /** The plan that the scenario draws from a seed. */
   plan(seed: Seed): Plan
+  /** The verdict that `replay` gives, which also depends on the run's diagnostics. */
+  decide(plan: Plan): Verdict
   /** The same plan, up to the scenario's end. */
   extend(plan: Plan): Plan
   /** The conditional faults that a plan enables. */
@@ -50,6 +54,10 @@ export function liveScenario(scenario: Scenario, property: string | null): LiveS
         .length > 0,
     rewinder: (plan) => new Rewinder(checked, plan),
     plan: (seed) => planOf(checked, seed),
+    decide(plan) {
+      const run = simulate(checked, { plan })
+      return decideRun(scenario, run.verdict, listRunDiagnostics(scenario, run)).verdict
+    },
     extend: (plan) => removeEarlyEnd(checked, plan),
     conditions: (plan) =>
       selectVariant(checked, plan).faults.flatMap((source, index): Condition | [] => {

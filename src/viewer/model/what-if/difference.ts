@@ -30,7 +30,7 @@ function compareViolations({ recording }: ShownRun, baseline: ShownRun): string[
   const { verdict, violations, endedAt } = recording
   if (verdict === 'undecided')
     return [
-      `Undecided: no violation is found up to ${formatTime(endedAt)}, where the branch stops.`,
+      `Undecided: no violation is found up to ${formatTime(endedAt)}, but the check is incomplete.`,
     ]
   const [current] = violations
   const [previous] = baseline.recording.violations
