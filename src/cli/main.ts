@@ -39,10 +39,10 @@ const reporters = command?.options.some(({ long }) => long === '--reporter' || l
   ? await import('./reporters/command-error.ts')
   : null
 const filter = command && (await import('../credentials/credential-filter.ts')).commandFilter
-// These two commands outlive changes to the code, which the main thread could not load again.
+// A worker outlives changes to the code, which the main thread could not load again.
 if (command !== undefined)
   (await import('../runner/threads/main-thread.ts')).allowFallback(
-    ['worker', 'ui'].includes(command.name()) ? null : printNotice,
+    command.name() === 'worker' ? null : printNotice,
   )
 
 // A closed pipe (`| head`) is not an error and does not change the result.

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, type Stats, statSync } from 'node:fs'
 import Module from 'node:module'
 import { dirname, join } from 'node:path'
+import { reportInput } from './input-reports.ts'
 
 /** Loads lightcone's own dependencies on demand. */
 export const libraryRequire = Module.createRequire(import.meta.url)
@@ -21,7 +22,9 @@ export function findPackage(path: string): { name: string; folder: string } | un
   return match ? { name: match[1]!.replace('\\', '/'), folder: match[0] } : undefined
 }
 
+/** Every file that is resolved or compiled passes through here, so watch mode learns of it. */
 export function isFile(path: string): boolean {
+  if (!isInstalled(path)) reportInput(path)
   return findStats(path)?.isFile() ?? false
 }
 

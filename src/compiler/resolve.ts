@@ -2,7 +2,8 @@ import { realpathSync } from 'node:fs'
 import Module from 'node:module'
 import { dirname, isAbsolute, join, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { isFile, isTypeScript, libraryRequire } from './files.ts'
+import { isFile, isInstalled, isTypeScript, libraryRequire } from './files.ts'
+import { reportInput } from './input-reports.ts'
 
 /** Which conditions of a package's `exports` apply. */
 export type ImportKind = 'require' | 'import'
@@ -30,6 +31,20 @@ export function resolveModule(
   importer: Importer,
   kind: ImportKind,
 ): string | null {
+  const found = findModule(specifier, importer, kind)
+  if (found === null && !isInstalled(importer.path)) reportMissingPackage(specifier, importer.path)
+  return found
+}
+
+/** Tells watch mode where the package of a bare specifier would be installed. */
+function reportMissingPackage(specifier: string, importer: string): void {
+  const name = /^(@[^/]+\/)?\w[^/:]*(?=\/|$)/.exec(specifier)?.[0]
+  if (name === undefined) return
+  for (const folder of Module.createRequire(importer).resolve.paths(name) ?? [])
+    reportInput(join(folder, name, 'package.json'))
+}
+
+function findModule(specifier: string, importer: Importer, kind: ImportKind): string | null {
   const { path } = importer
   const asRequire = () => resolveRequire(specifier, path)
   const asImport = () => resolveImport(specifier, path, kind)

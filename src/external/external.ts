@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { resolve, sep } from 'node:path'
+import { reportInput } from '../compiler/input-reports.ts'
 import { getCallerFolder, toFilePath } from '../corpus/caller.ts'
 import { getOrCreate } from '../simulator/data/collections.ts'
 import type { NodeId } from '../simulator/node/context.ts'
@@ -95,6 +96,7 @@ export function external<Reported = Record<string, unknown>, Options = object>(
     env: { ...process.env, PYTHONHASHSEED: '0', ...env },
     showsStderr: showStderr,
   }
+  for (const argument of command) reportInput(resolve(launch.cwd, argument))
   const processes = new Map<NodeId, NodeProcess>()
   const createProcess = (self: NodeId) => {
     const key = JSON.stringify([command, folder, self])

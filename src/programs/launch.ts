@@ -1,5 +1,6 @@
 import { realpathSync, statSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
+import { reportInput } from '../compiler/input-reports.ts'
 import { getCallerFolder, toFilePath } from '../corpus/caller.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { Random } from '../simulator/kernel/random.ts'
@@ -211,6 +212,7 @@ function findWorkingDirectory(folder: string, cwd: string): string {
 /** Returns the real path of a file. `subject` names it in the error if it is missing. */
 function findFile(folder: string, file: string, subject: string): string {
   const path = resolve(folder, toFilePath(file))
+  reportInput(path)
   if (statSync(path, { throwIfNoEntry: false })?.isFile()) return realpathSync(path)
   throw new UsageError(
     `Expected ${subject} at ${path}, got no such file; give its path relative to the calling file, with its extension.`,

@@ -9,7 +9,6 @@ import { testSuite } from 'lightcone/vitest'
 import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { listSeeds, runCampaign } from '../../src/explore/campaign.ts'
 import { decideCampaign } from '../../src/explore/verdict.ts'
-import { summarizeSeeds } from '../../src/runner/reports/seed-summary.ts'
 import { areShippedTogether, shippedList } from '../../src/simulator/checkers/shipped-list.ts'
 import { BuiltCommand } from '../cli/built-command.ts'
 import { listKeys } from '../simulator/kernel/emitted-diagnostics.ts'
@@ -18,7 +17,7 @@ import { createCase } from './verdict-cases.ts'
 const { registerModel, simulate, verify, withParameters } = lightcone
 
 type Expected = 'passed' | 'failed' | 'undecided'
-type FrontEnd = 'run' | 'merge' | 'sweep' | 'ui' | 'toUphold' | 'check' | 'assert' | 'verify'
+type FrontEnd = 'run' | 'merge' | 'sweep' | 'toUphold' | 'check' | 'assert' | 'verify'
 
 interface Row {
   readonly name: string
@@ -38,7 +37,7 @@ const rows: readonly Row[] = [
   { name: 'nothing wrong', verdicts: always('passed') },
   { name: 'an ignored broadcast', verdicts: always('passed') },
   { name: 'an idle fault beside another', verdicts: always('passed'), except: { verify: null } },
-  { name: 'an expected violation', verdicts: always('passed'), except: { ui: 'failed' } },
+  { name: 'an expected violation', verdicts: always('passed') },
   { name: 'no property', verdicts: always('passed'), except: { toUphold: 'undecided' } },
   { name: 'a violation', verdicts: always('failed') },
   { name: 'a handler that throws', verdicts: always('failed') },
@@ -166,18 +165,6 @@ const frontEnds: Record<
         '--seeds',
         formatSize(size),
       ]),
-  },
-  ui: {
-    sizes: 2,
-    decide(name, size, levels) {
-      const request = {
-        seeds: { first: 1, last: size as number },
-        shownSeed: null,
-        namesOneSeed: false,
-      }
-      const { summary } = summarizeSeeds(create(name, levels), request)
-      return { '✓': 'passed', '✗': 'failed', '?': 'undecided' }[summary[0]!]
-    },
   },
   toUphold: {
     sizes: 3,

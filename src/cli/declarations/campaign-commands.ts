@@ -82,12 +82,13 @@ export function addRunCommands(program: Command): void {
 
   program
     .command('ui')
-    .description('open a scenario in the trace viewer and reload it on every save')
+    .description('repeat run on every save, and show the result in the trace viewer')
     .argument('<scenario>', 'a file, or a name under scenarios/')
-    .option('--seeds <count or A..B>', 'number or range of seeds to search for a failure', '100')
+    .option('--seeds <count or A..B>', 'as for run')
     .option('--seed <seed>', 'run only this seed')
     .option('--port <port>', 'local port to serve on (default: any free port)')
     .option('--no-open', 'do not open a browser')
     .option(...STALL_OPTION)
-    .action(lazyAction(() => import('../commands/ui-command.ts'), 'uiCommand'))
+    .addOption(program.createOption('--round').hideHelp())
+    .action(lazyAction(() => import('../commands/ui/ui-command.ts'), 'uiCommand'))
 }

@@ -24,6 +24,9 @@ type Flag = readonly [
   },
 ]
 
+export const defaultSeeds = '100'
+export const defaultStrategy = 'adversary'
+
 const queueExample = '--queue redis://queue:6379'
 
 const flagsByGroup: Readonly<Record<string, readonly Flag[]>> = {
@@ -31,7 +34,7 @@ const flagsByGroup: Readonly<Record<string, readonly Flag[]>> = {
     [
       '--seeds <count or A..B>',
       'number or range of seeds; if given, all run even after a failure',
-      { default: '100' },
+      { default: defaultSeeds },
     ],
     ['--seed <seed>', 'run only this seed'],
     [
@@ -48,7 +51,7 @@ const flagsByGroup: Readonly<Record<string, readonly Flag[]>> = {
     [
       '--strategy <name>',
       'adversary: seeds, systematic and guided runs; random: seeds only',
-      { default: 'adversary' },
+      { default: defaultStrategy },
     ],
     [
       '--until-quiet [percentage]',

@@ -1,20 +1,21 @@
 import { readFileSync } from 'node:fs'
+import { isFile } from '../../corpus/project.ts'
 import type { ScenarioFile } from '../../runner/loader/scenario-files.ts'
 import { escapeMarkup } from '../../simulator/kernel/markup.ts'
 
 /** Renders a scenario's error message, with a code excerpt if the message names a location. */
 export function renderErrorPage({ name, path }: ScenarioFile, message: string): string {
   const [, file = path, line] = /^In (.+?): [\s\S]*\(line:column (\d+):\d+\)$/.exec(message) ?? []
-  const code = line === undefined ? '' : renderCodeExcerpt(file, Number(line))
+  const code = line === undefined || !isFile(file) ? '' : renderCodeExcerpt(file, Number(line))
   return renderPage(
     name,
-    `<h1>✗ ${escapeMarkup(name)} does not run</h1>\n<pre>${escapeMarkup(message)}</pre>\n${code}<p>The page reloads when the file is saved.</p>`,
+    `<h1>✗ ${escapeMarkup(name)} does not run</h1>\n<pre>${escapeMarkup(message)}</pre>\n${code}<p>The page reloads when the code is saved.</p>`,
   )
 }
 
-/** Renders the placeholder shown until the first run finishes. */
-export function renderLoadingPage({ name }: ScenarioFile): string {
-  return renderPage(name, `<h1>${escapeMarkup(name)}</h1>\n<p>It is running …</p>`)
+/** Renders the page for a status without a run to show. */
+export function renderTitlePage({ name }: ScenarioFile): string {
+  return renderPage(name, `<h1>${escapeMarkup(name)}</h1>`)
 }
 
 /** Renders the lines around `line` and highlights it. */

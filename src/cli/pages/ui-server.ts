@@ -3,26 +3,22 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import { renderStatusBar, type UiStatus, type UiUpdate } from './ui-status-bar.ts'
 
 const host = '127.0.0.1'
 const EVENTS_PATH = '/news'
-
-/** Identifies the current page by its SHA-256 and the seed that it shows. */
-interface PageVersion {
-  readonly page: string
-  readonly seed: string
-}
 
 export interface UiServer {
   readonly address: string
   /** Pages that never change, by file name. They take precedence over the page of `show`. */
   readonly files: Map<string, string>
   /**
-   * Replaces the page. Connected browsers reload, and keep their position in the run if the seed is
-   * unchanged.
-   * @param seed defaults to the previous seed
+   * Replaces the page. Connected browsers reload, and keep their position if `run` is unchanged.
+   * @param run defaults to the previous one
    */
-  readonly show: (html: string, seed?: string) => void
+  readonly show: (html: string, status: UiStatus, run?: string) => void
+  /** Changes the line above the page. */
+  readonly setStatus: (status: UiStatus) => void
   readonly close: () => Promise<void>
 }
 
@@ -46,13 +42,18 @@ export async function openUiServer(port: number): Promise<UiServer> {
 
   let currentHtml = ''
   const files = new Map<string, string>()
-  let version: PageVersion = { page: '', seed: '' }
+  let current: UiUpdate = { page: '', run: '', status: { state: 'running', summary: '' } }
   const clients = new Set<ServerResponse>()
   server.on('request', handleRequest)
 
-  function show(html: string, seed = version.seed): void {
-    version = { page: hash('sha256', html), seed }
-    currentHtml = `${html}<script type="module">${createReloadScript(version)}</script>\n`
+  function show(html: string, status: UiStatus, run = current.run): void {
+    currentHtml = html
+    current = { ...current, page: hash('sha256', html), run }
+    setStatus(status)
+  }
+
+  function setStatus(status: UiStatus): void {
+    current = { ...current, status }
     for (const client of clients) notify(client)
   }
 
@@ -78,7 +79,7 @@ export async function openUiServer(port: number): Promise<UiServer> {
       end(403, 'text/plain', `This page is only served at ${address}`)
     else if (file !== undefined) end(200, 'text/html', file)
     else if (url === EVENTS_PATH) subscribe(response)
-    else if (url === '/') end(200, 'text/html', currentHtml)
+    else if (url === '/') end(200, 'text/html', currentHtml + renderStatusBar(current, EVENTS_PATH))
     else end(404, 'text/plain', `There is nothing here; the page is at ${address}`)
   }
 
@@ -89,25 +90,12 @@ export async function openUiServer(port: number): Promise<UiServer> {
     notify(client)
   }
 
-  /** Sends the current version. A client that has a different one reloads. */
+  /** A client that has another page reloads. */
   function notify(client: ServerResponse): void {
-    client.write(`data: ${JSON.stringify(version)}\n\n`)
+    client.write(`data: ${JSON.stringify(current)}\n\n`)
   }
 
-  return { address, files, show, close }
-}
-
-/**
- * Returns the live-reload script. It drops the URL fragment if the seed changes, because the
- * fragment is a position in the old run.
- */
-function createReloadScript({ page, seed }: PageVersion): string {
-  return `new EventSource('${EVENTS_PATH}').onmessage = ({ data }) => {
-  const next = JSON.parse(data)
-  if (next.page === ${JSON.stringify(page)}) return
-  if (!['', next.seed].includes(${JSON.stringify(seed)})) history.replaceState(null, '', '/')
-  location.reload()
-}`
+  return { address, files, show, setStatus, close }
 }
 
 /**

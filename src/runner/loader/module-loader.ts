@@ -2,6 +2,7 @@
 // TypeScript; Node loads the JavaScript of packages. A compiled file with static imports is a
 // generator that yields each import's specifier, so `import` can drive it asynchronously and
 // `require` synchronously.
+
 import { realpathSync } from 'node:fs'
 import Module from 'node:module'
 import { dirname } from 'node:path'
@@ -10,6 +11,7 @@ import { isModuleNamespaceObject } from 'node:util/types'
 import { runInThisContext } from 'node:vm'
 import { type CompiledFile, CompileError, compileCached } from '../../compiler/compile.ts'
 import { isInstalled, isTypeScript, libraryRequire } from '../../compiler/files.ts'
+import { reportInput } from '../../compiler/input-reports.ts'
 import { createNamespace, type Exports, wrapCommonJs } from '../../compiler/namespace.ts'
 import { type ImportKind, resolveInProject, resolveModule } from '../../compiler/resolve.ts'
 import { scriptMaps } from '../../compiler/script-maps.ts'
@@ -287,10 +289,10 @@ function findTarget(
   const isProjectFile =
     (projectPath !== null || specifier.startsWith('#')) &&
     (!isInstalled(path) || isInstalled(filename))
-  return {
-    path,
-    isNative: !isTypeScript(path) && !(isProjectFile && /\.([cm]?js|json)$/.test(path)),
-  }
+  const isNative = !isTypeScript(path) && !(isProjectFile && /\.([cm]?js|json)$/.test(path))
+  // A package of the same workspace is edited like the project's own files.
+  if (isNative && !isInstalled(path)) reportInput(path, true)
+  return { path, isNative }
 }
 
 /**

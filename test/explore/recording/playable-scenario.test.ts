@@ -117,4 +117,8 @@ it('a property counts as exercised only once it could have failed', () => {
   expect(session.listExercised()).toEqual(expect.arrayContaining([name, 'election safety']))
   session.seek(0)
   expect(session.listExercised()).not.toContain(name)
+  // One write alone cannot violate it.
+  session.advance(ms(125))
+  expect(session.run.simulation.history).toMatchObject([{ outcome: 'ok' }])
+  expect(session.listExercised()).not.toContain(name)
 })

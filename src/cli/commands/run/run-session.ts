@@ -72,6 +72,9 @@ export interface ReportingOptions extends ReporterOptions, ExportOptions {
   readonly corpus: string | false
   /** The results are stored ones of another build, so failures are not run again. */
   readonly runsNothing?: boolean
+  /** For watch mode, whose code may be half edited: failures are replayed, but none is saved. */
+  readonly savesNothing?: boolean
+  readonly onReport?: (report: RunReport) => void
 }
 
 /** The amount of work that was requested. */
@@ -112,6 +115,11 @@ export class RunSession {
     this.saver = new FailureSaver(this.stall)
     requireReportName(options.report)
     this.reporters = parseReporters(options)
+  }
+
+  /** Where new failures are saved; false for nowhere. */
+  private get savingFolder(): string | false {
+    return !this.options.savesNothing && this.options.corpus
   }
 
   /** Replays the saved failures. From this point on, Ctrl-C still produces a report. */
@@ -176,11 +184,7 @@ export class RunSession {
     failures: readonly Failure[],
     needsNewThread: boolean,
   ): Promise<string[]> {
-    const {
-      options: { corpus: folder },
-      saver,
-      replayed,
-    } = this
+    const { savingFolder: folder, saver, replayed } = this
     if (folder === false) return []
     const lines: string[] = []
     for (const failure of failures)
@@ -239,6 +243,7 @@ export class RunSession {
     const writeFiles = () => this.writeRunFiles(outcomes, { seeds, until })
     const written = code === exitCodes.ok ? await writeFiles() : null
     this.runReporters(report)
+    options.onReport?.(report)
     this.printReport(`${formatRunDetails(report)}\n\n${formatRunTotals(report)}`.trimStart())
     const { page, exported } = written ?? (await writeFiles())
     if (page !== undefined) this.printReport(page)
@@ -296,7 +301,7 @@ export class RunSession {
       // only if the failure reproduces and no run hung or was nondeterministic.
       const canRerun = mayRun && outcome.runError === null && warning === null
       const saved =
-        options.corpus === false
+        this.savingFolder === false
           ? formatUnsavedHint(outcome)
           : await this.save(outcome, firstFailures(outcome.batch), !canRerun)
       const describe = (failure: Failure) => {
