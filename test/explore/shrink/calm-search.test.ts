@@ -130,3 +130,12 @@ it('ends when shrinking is stopped', { tags: 'slow' }, () => {
   let calls = 0
   expect(restart(counter, late(counter), { stop: () => calls++ > 0 })).toBeUndefined()
 })
+
+it('keeps the network of a scenario whose links a constant latency would bypass', {
+  tags: 'slow',
+}, () => {
+  const subject = createMovedCounter({ network: { bandwidth: 1_000_000 } })
+  const plan = restart(subject, late(subject))
+  expect(plan.faults).toHaveLength(1)
+  expect(plan.network).toBeUndefined()
+})

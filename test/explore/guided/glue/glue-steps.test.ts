@@ -1,5 +1,6 @@
 import { crashes, ms, partitions, type Scenario, simulate } from 'lightcone'
 import { expect, it } from 'vitest'
+import isr from '../../../../bench/search-targets/tuned/isr.js'
 import kafka from '../../../../scenarios/kafka/a-consumer-delivers-at-least-once.ts'
 import leases from '../../../../scenarios/lease-lock/workers-take-turns-under-chaos.ts'
 import { AllowedFaults } from '../../../../src/explore/guided/allowed-faults.ts'
@@ -61,6 +62,11 @@ it('profiles the steps of the glue that may crash', () => {
     partitions({ every: ms(200), lastFor: timing.downFor }),
   ])
     expect(profile(createMovedCounter({ faults: [generator] })).glueSteps).toEqual([])
+})
+
+it('leaves glue that sends a quarter of all messages to the other strategies', () => {
+  expect(mayHaveGlue(isr)).toBe(true)
+  expect(profile({ ...isr, until: isr.healAt ?? isr.until }).glueSteps).toEqual([])
 })
 
 it('profiles several workloads', () => {

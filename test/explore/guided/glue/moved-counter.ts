@@ -50,6 +50,7 @@ const replica = defineNode('replica', {
 const mover = defineProgram('mover', {
   initial: () => ({ isStarted: false, isDone: false }),
   persistent: ['isStarted', 'isDone'],
+  sizes: { submit: 5_000 },
   *run(state, ctx) {
     if (!state.isStarted) yield* ctx.receive()
     else if (!state.isDone) yield* ctx.sleep(ms(100))
@@ -84,12 +85,14 @@ export const property = 'the counter keeps its additions'
 export function createMovedCounter({
   installsTwice = true,
   adds = 12,
+  network = {},
   faults = [chaos(), lateMessages()] as Scenario['faults'],
   describeLoss = (_state: { boots: number }) => 'additions were lost',
 } = {}): Scenario {
   return scenario({
     title: 'A counter moves to a group',
     nodes: { ...cluster(3, replica({ installsTwice }), 'r'), mover: mover(), u: client({ adds }) },
+    network,
     faults,
     until: seconds(1),
     holds: [
