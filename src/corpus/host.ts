@@ -55,7 +55,3 @@ export function appendHostDifferences(reason: string, failure: FailureRecord): s
   const differences = describeHostDifferences(failure)
   return differences === null ? reason : `${reason}. ${differences.slice(0, -1)}`
 }
-
-export function listHostDifferences(failure: FailureRecord): string[] {
-  return Object.keys(findOtherRegion(failure) ?? {})
-}

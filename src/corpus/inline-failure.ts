@@ -80,16 +80,7 @@ export function formatTestCommand(failure: FailureRecord, path: string): string 
   const file = located !== undefined && basename(located) === fileName ? located : fileName
   // A file that was moved still has the former name of its test.
   const name = typeof test === 'string' && owner === scenario ? test : undefined
-  const runner = testRunner === 'jest' ? 'jest' : 'vitest'
+  const runner = testRunner ?? 'vitest'
   const variables = { [replayVariable]: path, ...getRunnerVariables(runner) }
   return formatWithVariables(variables, listTestCommand({ runner, file, name }))
-}
-
-export { formatWithVariables }
-
-declare module '../explore/replay/failure-record.ts' {
-  interface FailureRecord {
-    readonly testPath?: string
-    readonly assertion?: { readonly number: number; readonly fingerprint: string }
-  }
 }

@@ -5,7 +5,7 @@ import { formatPath, isFile } from './project.ts'
 import { packageRunner, quoteShellArgument, toOperand } from './shell-command.ts'
 
 export interface TestSelection {
-  readonly runner: 'vitest' | 'jest'
+  readonly runner: 'vitest' | 'jest' | 'mocha' | 'node'
   /** Its path or, if that is unknown, its name. */
   readonly file: string
   /** Without the names of its suites. By default, all tests of the file run. */
@@ -15,6 +15,8 @@ export interface TestSelection {
 /** Lists the words of the command. vitest takes a part of a path, and Jest a path or a pattern. */
 export function listTestCommand({ runner, file, name }: TestSelection): string[] {
   const path = toOperand(isFile(file) ? formatPath(file) : file)
+  if (runner === 'node') return ['node', path]
+  if (runner === 'mocha') return [packageRunner, 'mocha', path]
   const filter = name ? ['-t', toPattern(name)] : []
   if (runner === 'vitest') return [packageRunner, 'vitest', 'run', path, ...filter]
   const files = isFile(file) ? ['--runTestsByPath', path] : [toPattern(file)]

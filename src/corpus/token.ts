@@ -40,6 +40,7 @@ export function encodeToken({
   host,
   sameTitle,
   testRunner,
+  testPath,
   shrunkFrom,
   isShrunk,
 }: FailureRecord): string {
@@ -48,7 +49,14 @@ export function encodeToken({
     const { events, every, hashes } = downsampleTrail(trail, trailHashesMax)
     fields.push(events, every, hashes)
     // Stored tokens have their optional fields at this position.
-    const optionalFields = withoutUndefined({ host, sameTitle, testRunner, shrunkFrom, isShrunk })
+    const optionalFields = withoutUndefined({
+      host,
+      sameTitle,
+      testRunner,
+      testPath,
+      shrunkFrom,
+      isShrunk,
+    })
     if (Object.keys(optionalFields).length > 0) fields.push(optionalFields)
   }
   if (failsAssertion) fields.push(true)

@@ -7,12 +7,12 @@ import 'lightcone/vitest'
 import { expect, test } from 'vitest'
 
 const { CHANGE } = process.env
-const hasBug = CHANGE !== 'fix' && new Date(0).getHours() === 0
+const hasBug = () => CHANGE !== 'fix' && new Date(0).getHours() === 0
 const interval = CHANGE === 'edit' ? [ms(55), ms(165)] : [ms(50), ms(150)]
 const title = CHANGE === 'rename' ? 'stays current' : 'never goes back'
 
 function update(state, { version }) {
-  if (hasBug || version > state.version) state.version = version
+  if (hasBug() || version > state.version) state.version = version
   state.highest = Math.max(state.highest, version)
 }
 

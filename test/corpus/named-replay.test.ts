@@ -31,18 +31,18 @@ interface Way {
   readonly expected: readonly (keyof typeof outcomes)[]
 }
 
-const keptLine = ['fails', 'fails', 'names the zone', 'silent', 'names the zone'] as const
-const passes = ['names the zone', 'compares the runs', 'names the zone'] as const
+const keptLine = ['fails', 'fails', 'fails', 'silent', 'names the zone'] as const
+const passes = ['fails', 'compares the runs', 'names the zone'] as const
 const byOption = ['fails', 'fails', ...passes] as const
 const byVariable = ['fails', 'refused', ...passes] as const
 
 const ways: Record<string, Way> = {
-  corpus: { test: 'testScenario', expected: ['fails', 'fails', 'silent', 'silent', 'silent'] },
+  corpus: { test: 'testScenario', expected: ['fails', 'fails', 'fails', 'silent', 'silent'] },
   'uphold-token': { test: 'testScenario', keeps: ['token', 'token'], expected: keptLine },
   'uphold-file': { test: 'testScenario', keeps: ['file', 'replay'], expected: keptLine },
   'failures-folder': {
     test: 'testInline',
-    expected: ['fails', 'orphaned', 'silent', 'silent', 'silent'],
+    expected: ['fails', 'orphaned', 'fails', 'silent', 'silent'],
   },
   'option-token': { test: 'testInline', keeps: ['token', 'replay'], expected: byOption },
   'option-file': { test: 'testInline', keeps: ['file', 'replay'], expected: byOption },

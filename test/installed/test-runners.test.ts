@@ -118,10 +118,10 @@ describe.each([
     const first = runTests()
     expect(first).toMatch(/20 operations.* to .*1 operation/)
     for (const check of ['expect', 'assert'])
-      expect(first).toContain(`jest failing.spec.js -t "fails with ${check}"`)
+      expect(first).toContain(`jest --runTestsByPath failing.spec.js -t "fails with ${check}"`)
     const [saved] = first.match(/(?<=Saved as )\S+\.json/)!
     expect(runNode(64, 'node_modules/.bin/lightcone', 'replay', saved)).toContain(
-      'jest failing.spec.js',
+      'jest --runTestsByPath failing.spec.js',
     )
     expect(runTests()).toMatch(/fails-with-expect.* still fails.*fails-with-assert.* still fails/s)
   })

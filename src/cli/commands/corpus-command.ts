@@ -159,7 +159,7 @@ async function replayCorpus(
         path: entry.path,
         scenario,
         property,
-        outcome: outcome.outcome,
+        outcome: outcome.needsTest ? 'undecided' : outcome.outcome,
         ...(outcome.stale && { stale: outcome.stale }),
         ...count,
       }

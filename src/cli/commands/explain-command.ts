@@ -5,11 +5,11 @@ import {
   type saveFailure,
 } from '../../corpus/corpus.ts'
 import { appendHostDifferences, createFailureSource } from '../../corpus/host.ts'
-import { formatWithVariables } from '../../corpus/inline-failure.ts'
 import { createReplayArgument, tokenLengthMax } from '../../corpus/replay-argument.ts'
 import { assertionNote } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { describeStaleFailure } from '../../corpus/stale-failure.ts'
+import { formatWithVariables } from '../../corpus/test-command.ts'
 import { isToken } from '../../corpus/token.ts'
 import { encodeTokenWithOriginal, expandToken } from '../../corpus/token-original.ts'
 import { UnshrunkFailure } from '../../corpus/unshrunk-failure.ts'
@@ -41,6 +41,7 @@ import { noCrash } from '../../simulator/simulation/properties/property-checker.
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import { createInterruptSignal, type ExitCode, exitCodes } from '../exit-codes.ts'
 import { type ExportOptions, parseExportTarget } from '../options/export-target.ts'
+import { inRegionOfFailure } from '../options/failure-region.ts'
 import { getSeedArgs } from '../options/parameters.ts'
 import { type RunSelectionOptions, selectRun } from '../options/run-selection.ts'
 import { wrapIndented } from '../output/columns.ts'
@@ -71,6 +72,14 @@ interface ExplainCommandOptions extends RunSelectionOptions, ExportOptions {
  * stops shrinking and uses the smallest counterexample so far.
  */
 export async function explainCommand(
+  name: string,
+  args: readonly string[],
+  options: ExplainCommandOptions,
+): Promise<ExitCode> {
+  return await inRegionOfFailure([name], () => explain(name, args, options))
+}
+
+async function explain(
   name: string,
   args: readonly string[],
   options: ExplainCommandOptions,
@@ -138,7 +147,7 @@ export async function explainCommand(
       const outcome = `'${failure.property}' holds now: the failure of ${file.name} recurs neither in its run nor near it${explanation.holdsReason ? `, and ${explanation.holdsReason}` : ''}`
       console.log(`${appendHostDifferences(outcome, failure)}.`)
     }
-    return exitCodes.ok
+    return failure?.failsAssertion ? exitCodes.undecided : exitCodes.ok
   }
   const origin = createFailureSource(file.name)
   const record = createRecordFromExplanation(explanation, origin)

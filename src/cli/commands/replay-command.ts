@@ -5,7 +5,7 @@ import { listRunDiagnostics } from '../../explore/batch-diagnostics.ts'
 import { OutputTail, quote } from '../../explore/output/printed-lines.ts'
 import { parseBreakpoint } from '../../explore/replay/breakpoint.ts'
 import type { FailureRecord } from '../../explore/replay/failure-record.ts'
-import { decideRun } from '../../explore/verdict.ts'
+import { decideRun, type Verdict } from '../../explore/verdict.ts'
 import { muteBreakpoints } from '../../runner/debugger/muting.ts'
 import { formatExportMessage } from '../../runner/reports/run-export.ts'
 import type { RenderTask } from '../../runner/reports/run-page.ts'
@@ -25,6 +25,7 @@ import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import { shortJson } from '../../simulator/trace/short-json.ts'
 import { type ExitCode, exitCodes, exitCodesByVerdict } from '../exit-codes.ts'
 import { type ExportOptions, parseExportTarget } from '../options/export-target.ts'
+import { inRegionOfFailure } from '../options/failure-region.ts'
 import { getSeedArgs } from '../options/parameters.ts'
 import { type ReplayTarget, type RunSelectionOptions, selectRun } from '../options/run-selection.ts'
 import { colorize } from '../output/colors.ts'
@@ -58,9 +59,9 @@ export async function replayCommand(
   options: ReplayCommandOptions,
 ): Promise<ExitCode> {
   if (options.step !== undefined) return await debugStep(name, args, options)
-  if (!options.expectPass) return await replay(name, args, options)
+  if (!options.expectPass) return await inRegionOfFailure([name], () => replay(name, args, options))
   try {
-    return await expectPass(name, args, options)
+    return await inRegionOfFailure([name], () => expectPass(name, args, options))
   } catch (error) {
     // After any error, `git bisect run` must skip the commit instead of marking it good or bad.
     console.error(error instanceof UsageError ? error.message : String(error))
@@ -189,7 +190,12 @@ async function replay(
       )
     return exitCodes.nondeterministic
   }
-  return exitCodesByVerdict[verdict]
+  return exitCodesByVerdict[until === null ? withAssertion(verdict, failure) : verdict]
+}
+
+/** Only a test can say whether a run passes the assertion for which it was saved. */
+function withAssertion(verdict: Verdict, failure: FailureRecord | null): Verdict {
+  return verdict === 'passed' && failure?.failsAssertion ? 'undecided' : verdict
 }
 
 /** For `git bisect run`: exits with 0 if the run passes and 1 if it still fails. */
@@ -219,7 +225,8 @@ async function expectPass(
       ...listHostNotes(target.failure, run),
     ].join('\n'),
   )
-  return verdict === 'undecided' ? exitCodes.bisectSkip : exitCodesByVerdict[verdict]
+  const isUndecided = withAssertion(verdict, target.failure) === 'undecided'
+  return isUndecided ? exitCodes.bisectSkip : exitCodesByVerdict[verdict]
 }
 
 async function executeReplay(

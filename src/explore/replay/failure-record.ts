@@ -33,12 +33,14 @@ export interface FailureRecord extends MessageSummary {
   readonly scenario: string
   /** For an inline test, its name in the test runner. */
   readonly test?: string
-  /** For an inline test without the option `title`, that name after those of its suites. */
+  /** The path of the test's file in the project. Absent in older records. */
+  readonly testPath?: string
+  /** For a test without the option `title`, its name after those of its suites. */
   readonly testTitle?: string
   /** If several inline tests of a file have one title, which of them this is, from 1. */
   readonly sameTitle?: { readonly position: number; readonly count: number } | undefined
-  /** Set for an inline test that ran under Jest. */
-  readonly testRunner?: 'jest'
+  /** For an inline test that did not run under vitest. `node` is node:test, or a script. */
+  readonly testRunner?: 'jest' | 'mocha' | 'node'
   /** With a database, the versions of the servers and of Node.js, on which the hash depends. */
   readonly versions?: readonly string[]
   /** Where it was found. Absent in older records. */
@@ -48,6 +50,8 @@ export interface FailureRecord extends MessageSummary {
   readonly property: string
   /** Set if the run failed an `assert` function of `check`, which only a test can evaluate. */
   readonly failsAssertion?: true
+  /** @internal Which of its test's calls of `check` that was; see `AssertionOwner`. */
+  readonly assertion?: { readonly number: number; readonly fingerprint: string }
   /** The run's inputs: its seed, faults, operations and fixed delays. */
   readonly plan: Plan
   /** The plan from which `plan` was shrunk. Absent in tokens and in older records. */
@@ -125,6 +129,10 @@ export function parseFailure(text: string, where: string): FailureRecord {
       throw new UsageError(
         `Expected "${field}" in ${where} to be a string, got ${JSON.stringify(record![field])}.`,
       )
+  if (!['undefined', 'string'].includes(typeof record!.testPath))
+    throw new UsageError(
+      `Expected "testPath" in ${where} to be a string, got ${JSON.stringify(record!.testPath)}.`,
+    )
   validatePlan(record!.plan, 'plan', where)
   if (record!.original !== undefined) validatePlan(record!.original, 'original', where)
   if (record!.trail !== undefined && !isTrail(record!.trail))

@@ -19,7 +19,8 @@ import type { FailureRecord } from '../../explore/replay/failure-record.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { type CallName, jestFile } from '../jest/jest-state.ts'
+import type { CallName } from '../jest/jest-state.ts'
+import { identifyTestRunner } from '../scheduling/test-runners.ts'
 import { classifyOwner } from './request-owner.ts'
 
 const slugLengthMax = 60
@@ -147,6 +148,7 @@ export class FailureFiles {
       | 'original'
       | 'isShrunk'
     > {
+    const testRunner = identifyTestRunner()
     return {
       ...createFailureSource(this.name),
       ...(this.testName !== undefined && { test: this.testName }),
@@ -156,7 +158,7 @@ export class FailureFiles {
       ...(this.token?.original && { original: this.token.original }),
       ...(this.token?.isShrunk && { isShrunk: true }),
       ...(this.sameTitle && { sameTitle: this.sameTitle }),
-      ...(jestFile && { testRunner: 'jest' }),
+      ...(testRunner !== 'vitest' && { testRunner }),
     }
   }
 }

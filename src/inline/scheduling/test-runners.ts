@@ -4,9 +4,10 @@
 
 import { AsyncResource } from 'node:async_hooks'
 import { libraryRequire } from '../../compiler/files.ts'
+import type { TestSelection } from '../../corpus/test-command.ts'
 import { wrap } from '../globals/wrappers.ts'
 import { jestFile } from '../jest/jest-state.ts'
-import { listVitestTests } from '../vitest/vitest-state.ts'
+import { getWorker, listVitestTests } from '../vitest/vitest-state.ts'
 import { type RunningTest, readRealTimeMs } from './running-test.ts'
 
 /** A test, suite or hook of node:test. */
@@ -41,6 +42,12 @@ export function listRunningTests(): readonly RunningTest[] {
  */
 export function mayShareProcess(): boolean {
   return !('NODE_TEST_CONTEXT' in process.env) && listRunningTests().length > 0
+}
+
+export function identifyTestRunner(): TestSelection['runner'] {
+  if (jestFile) return 'jest'
+  if (getWorker()) return 'vitest'
+  return mochaTest ? 'mocha' : 'node'
 }
 
 /** Must be called before the first test starts. */

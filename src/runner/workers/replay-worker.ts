@@ -1,3 +1,4 @@
+import { requireKnownRegion } from '../../corpus/region/region.ts'
 import { commandFilter } from '../../credentials/credential-filter.ts'
 import { formatScript } from '../../explore/explain/script.ts'
 import { describeCause } from '../../explore/explain/states-read.ts'
@@ -105,6 +106,7 @@ async function replayRun(scenario: Scenario, task: ReplayTask & ThreadTask): Pro
     return { run: simulation.finish(), nodes }
   })
   const { violations, endedAt } = run
+  if (run.verdict === 'passed') requireKnownRegion()
   if (task.transcript || violations.length > 0) commandFilter.learnFromRun(scenario, run)
   if (task.transcript) {
     const post = (batch: string[]) => port.postMessage(commandFilter.hide(batch.join('\n')))

@@ -1,11 +1,13 @@
 import type { MatcherState } from 'vitest'
 import { readFailure } from '../../corpus/corpus.ts'
-import { listHostDifferences } from '../../corpus/host.ts'
 import {
   describeNameAsSeed,
   describePassingReplay,
   type NamedFailure,
 } from '../../corpus/named-replay.ts'
+import { withRegion } from '../../corpus/region/region.ts'
+import { describeRegionDoubt } from '../../corpus/region/test-replay.ts'
+import { assertionNote } from '../../corpus/replay-saved.ts'
 import { describeSkippedFault } from '../../corpus/skipped-fault.ts'
 import { parseToken } from '../../corpus/token.ts'
 import { expandToken } from '../../corpus/token-original.ts'
@@ -230,6 +232,10 @@ function checkSaved(
   options: UpholdOptions,
 ): Expectation {
   const { failure } = saved
+  is.ensure(
+    !failure.failsAssertion,
+    `toUphold() cannot replay this failure: its run ${assertionNote}.`,
+  )
   // If the scenario has lost the saved property, the named one or any other takes its place.
   const isDeclared = hasProperty(scenario, failure)
   const property = named ?? (isDeclared ? resolveProperty(scenario, failure.property) : null)
@@ -242,21 +248,21 @@ function checkSaved(
   const search = state.isNot ? null : new RegressionSearch(checked)
   const record = search && saved.path === undefined ? expandToken(scenario, failure) : failure
   const replayed = replaySavedFailure(checked, record, search)
-  const { finding, run, note, stale, skipped } = replayed
+  const { finding, run, note, stale, skipped, region, doubt } = replayed
   // Otherwise the report has that run.
-  if (finding !== 'violated' || state.isNot) runForDebugger(checked, run.plan)
+  if (finding !== 'violated' || state.isNot)
+    withRegion(region, () => runForDebugger(checked, run.plan))
   if (finding === 'upheld') {
     const diagnostics = [...listRunDiagnostics(checked, run, checked !== scenario)]
     // This line stays in the suite after the fix, so a pass that leaves no doubt prints nothing.
-    const hasOtherRegion = listHostDifferences(failure).some((setting) => setting !== 'node')
     if (skipped !== undefined) diagnostics.push(describeSkippedFault(saved.path, skipped))
-    else if (stale !== undefined || search === null || hasOtherRegion) {
-      const recorded = simulate(
-        restrictToFailure(checked, { ...failure, property: replayed.property }),
-        {
+    else if (doubt !== undefined) diagnostics.push(describeRegionDoubt(saved.path, doubt))
+    else if (stale !== undefined || search === null || region !== undefined) {
+      const recorded = withRegion(region, () =>
+        simulate(restrictToFailure(checked, { ...failure, property: replayed.property }), {
           plan: run.plan,
           record: true,
-        },
+        }),
       )
       diagnostics.push(describePassingReplay(saved, recorded, stale))
     }
@@ -268,7 +274,7 @@ function checkSaved(
       if (finding === 'undecided') return formatUndecided('The saved run')
       if (state.isNot)
         return `Expected the saved run to violate '${property?.name ?? failure.property}' still, but the property holds in it now.`
-      return whileMuted(() =>
+      const explain = () =>
         explainInTest(state, options, {
           keepsPlan: isShrunkPlan(failure, run.plan),
           scenario: checked,
@@ -276,8 +282,8 @@ function checkSaved(
           property: run.violations[0]!.property,
           found: `It is a failure that was saved before.${note === null ? '' : ` ${note}`}`,
           isDeclared: declaresProperty(scenario, property),
-        }),
-      )
+        })
+      return withRegion(region, () => whileMuted(explain))
     },
   }
 }

@@ -1,0 +1,40 @@
+// A bug that shows only in Tokyo, or with `BY=locale` only in German. `FIXED` corrects it.
+
+import { always, defineNode, ms, scenario, seconds } from 'lightcone'
+
+const { BY, FIXED } = process.env
+const earlierFormat = new Intl.DateTimeFormat('en-US', { hour: 'numeric', hourCycle: 'h23' })
+const noon = new Date(2025, 0, 15, 12)
+
+const checks = {
+  zone: () => new Date(0).getHours() !== 9,
+  construction: () => new Date(1970, 0, 1, 9).getTime() !== 0,
+  locale: () => Number.parseFloat((1.5).toLocaleString()) === 1.5,
+  format: () => earlierFormat.format(0) !== '09',
+  fixture: () => checks.zone(),
+}
+
+export function isCorrect() {
+  if (!FIXED) return checks[BY]()
+  // Correct wherever the whole process runs.
+  if (BY === 'fixture' && noon.getHours() !== 12) throw new Error('The fixture is not at noon.')
+  return true
+}
+
+const clerk = defineNode('clerk', {
+  initial: () => ({ isCorrect: true }),
+  boot: (_, ctx) => ctx.after([ms(1), ms(9)], 'bill'),
+  timeout: {
+    bill(state) {
+      state.isCorrect = isCorrect()
+    },
+  },
+})
+
+export default scenario({
+  title: 'billing',
+  nodes: { clerk: clerk() },
+  until: seconds(1),
+  seeds: 2,
+  holds: [always('bills once', clerk, (all) => all.every((it) => it.isCorrect))],
+})
