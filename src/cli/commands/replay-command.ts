@@ -4,7 +4,7 @@ import { formatCommand } from '../../corpus/shell-command.ts'
 import { listRunDiagnostics } from '../../explore/batch-diagnostics.ts'
 import { OutputTail, quote } from '../../explore/output/printed-lines.ts'
 import { parseBreakpoint } from '../../explore/replay/breakpoint.ts'
-import type { FailureRecord } from '../../explore/replay/failure-record.ts'
+import { type FailureRecord, isShrunkPlan } from '../../explore/replay/failure-record.ts'
 import { decideRun, type Verdict } from '../../explore/verdict.ts'
 import { muteBreakpoints } from '../../runner/debugger/muting.ts'
 import { formatExportMessage } from '../../runner/reports/run-export.ts'
@@ -269,6 +269,7 @@ async function writeReplayReport(
     file,
     plan,
     property: failure?.property ?? planned?.property ?? null,
+    isShrunk: failure !== null && isShrunkPlan(failure, plan),
     ...shown,
   }
   console.log(`\n${await writeReport(task, report, { scenario, stall })}`)

@@ -27,6 +27,8 @@ export interface RenderTask {
   readonly property: string | null
   /** The failure's explanation. If absent and the run fails, one is computed within the budget. */
   readonly explanation?: Explanation
+  /** Whether the plan is the result of shrinking, and so is explained as it is. */
+  readonly isShrunk?: boolean
   /** Shell commands that reproduce the run, to show in the report. */
   readonly commands: readonly string[]
   /** The verdict that those commands give, if it is not that of the plan's run alone. */
@@ -58,7 +60,7 @@ export async function runAndRenderReport(
   const explanation =
     task.explanation ??
     (recording.verdict === 'violated' && violated !== undefined
-      ? explainWithinBudget(scenario, plan, violated, { vitals })
+      ? explainWithinBudget(scenario, plan, violated, { vitals, isShrunk: task.isShrunk })
       : null)
   const failure =
     explanation && toViewerExplanation(explanation, recording, await findImportedFiles(file.path))

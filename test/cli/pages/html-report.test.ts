@@ -82,6 +82,22 @@ describe('--report', () => {
     })
   })
 
+  it('replay does not shrink a saved failure again', { tags: 'slow' }, async () => {
+    const { out } = await command.run(['run', '--seeds', '30', '--no-corpus'])
+    const [, seed] = /seed (\d+): 'few ticks' does not hold/.exec(out)!
+    const explained = await command.run(['explain', 'clock', '--seed', seed!])
+    const [, path] = /Saved as (\S+\.json)/.exec(explained.out)!
+    const saved = JSON.parse(readFileSync(join(command.folder, path!), 'utf8'))
+    // Shrinking would remove this fault.
+    saved.plan.faults = [{ at: 0, fault: { type: 'pause', node: 'n1', lasts: 1 } }]
+    command.write('paused.json', JSON.stringify(saved))
+    await command.run(['replay', 'paused.json', '--report', 'saved.html'])
+    expect(readOrigin('saved.html').told).toMatchObject({
+      plan: null,
+      script: expect.arrayContaining([expect.stringContaining('pause n1')]),
+    })
+  })
+
   it('has no explanation for a passing run', { tags: 'slow' }, async () => {
     const { out } = await command.run(['run', '--seeds', '30', '--json', '--no-corpus'])
     const failed = new Set(
