@@ -56,7 +56,7 @@ const withSources = (mode: string) => ({
     globalSetup:
       mode === 'installed'
         ? ['test/installed/tarball.ts']
-        : ['config/hide-announcements.ts', 'config/build-for-tests.ts'],
+        : ['config/hide-announcements.ts', 'test/cli/built-package.ts'],
     tags: [
       { name: 'slow', description: 'Takes seconds: left to npm run test:slow.' },
       {

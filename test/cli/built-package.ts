@@ -35,6 +35,11 @@ export function builtPackage(): string {
   return built
 }
 
+/** vitest's global set-up. Selected files may not need the package, so they build it on first use. */
+export function setup(): void {
+  if (!process.argv.some((argument) => /^test[\\/]|\.test\b/.test(argument))) builtPackage()
+}
+
 function publishBuild(built: string): void {
   mkdirSync(cacheFolder, { recursive: true })
   for (const path of readdirSync(cacheFolder).map((name) => join(cacheFolder, name))) {

@@ -13,7 +13,6 @@ import { minimizeSteps } from '../steps/step-minimizer.ts'
 import { BestPlan, type ShrinkContext } from './best-plan.ts'
 import { CalmSearch, isAimedRun } from './calm-search.ts'
 import { ControlCheck } from './control-check.ts'
-import { OperationShrinker } from './operation-shrinker.ts'
 import { measurePlan, type PlanSize } from './plan-size.ts'
 import type { RunCache } from './run-cache.ts'
 import { ScenarioLimits } from './scenario-limits.ts'
@@ -188,7 +187,6 @@ export class ShrinkSession {
     trialLog.rewind()
     this.best = new BestPlan(this.context, () => isSpent() || stop())
     new Shrinker(this.context, this.best).shrink()
-    new OperationShrinker(this.context, this.best).takeShortcuts()
     this.isDone = !this.best.isStopped && !stop()
   }
 

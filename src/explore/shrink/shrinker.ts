@@ -74,6 +74,7 @@ export class Shrinker {
       this.simplifyAndRemove() ||
       removeShiftingFaults(this.context, this.best)
     )
+    this.operations.takeShortcuts()
   }
 
   /** Removes entries until none can go. */

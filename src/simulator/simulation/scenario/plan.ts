@@ -26,7 +26,7 @@ import { checkScenarioCopy } from './validate-scenario.ts'
 /** A seed: an integer or a non-empty string. */
 export type Seed = number | string
 
-/** An externally seeded random source, such as the per-test `context.random` of vitest 5.2. */
+/** An externally seeded random source. */
 export interface RandomSource {
   /** Returns an integer in [min, max]. */
   int(min: number, max: number): number
