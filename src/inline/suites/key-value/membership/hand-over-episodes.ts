@@ -143,6 +143,15 @@ const restartMidway: Disturbance = (random, tolerates) => [
   rewriteAll(all),
 ]
 
+/** One server is back before any timeout fires, and the change may have ended without it. */
+const stopBriefly: Disturbance = (random, tolerates) => [
+  slow,
+  request(),
+  awaitMessages(random.int(...messageRanges.any[1])),
+  stop(drawStop(random, tolerates), [random.pick(everyone)]),
+  wait(1),
+]
+
 /** Writes go on, and reach a bare majority, while the changed server is out of reach. */
 const blockHandOver: Disturbance = (random) => [
   cutOff(changed),
@@ -238,6 +247,7 @@ export const handOverEpisodes = {
         restartMidway,
         missStart(second),
         missStart(changed),
+        stopBriefly,
       ]),
   },
   'stuck-hand-over': {
