@@ -5,43 +5,7 @@
 import { parseInUtc } from '../../simulator/data/dates.ts'
 import { getDatePrototype } from './intl-defaults.ts'
 import type { Patches } from './patches.ts'
-
-const minuteMs = 60_000
-const dayMs = 86_400_000
-const timeMax = 8.64e15
-
-/** The rules of a time zone. A local time is in ms since 1970 on that zone's clocks. */
-export class ZoneRules {
-  private readonly formatOffset: (time: number) => string
-  private readonly formatName: (time: number) => Intl.DateTimeFormatPart[]
-
-  /** @param timeZone `undefined` for that of the machine. */
-  constructor(timeZone: string | undefined, locale: string | undefined) {
-    const offsets = new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' })
-    const names = new Intl.DateTimeFormat(locale, { timeZone, timeZoneName: 'long' })
-    this.formatOffset = offsets.format
-    this.formatName = names.formatToParts.bind(names)
-  }
-
-  getOffsetMs(time: number): number {
-    if (!(Math.abs(time) <= timeMax)) return Number.NaN
-    const [, sign, hours = 0, minutes = 0, seconds = 0] = /GMT(?:(\D)(\d+):(\d+)(?::(\d+))?)?/.exec(
-      this.formatOffset(time),
-    )!
-    const offset = (Number(hours) * 60 + Number(minutes)) * minuteMs + Number(seconds) * 1_000
-    return sign === '+' ? offset : 0 - offset
-  }
-
-  /** A local time that is skipped or repeated has the offset from before the change (§21.4.1.26). */
-  toUtc(local: number): number {
-    const offsets = [-dayMs, dayMs, 0].map((shift) => this.getOffsetMs(local + shift))
-    return local - (offsets.find((it) => this.getOffsetMs(local - it) === it) ?? offsets[0]!)
-  }
-
-  getName(time: number): string {
-    return this.formatName(time).find(({ type }) => type === 'timeZoneName')!.value
-  }
-}
+import { minuteMs, type ZoneRules } from './zone-rules.ts'
 
 /** @param getRules Is called whenever code depends on the zone. */
 export function imitateLocalDates(
@@ -101,8 +65,7 @@ export function imitateTimeTexts(
   const formatTime = (time: number) => {
     const offset = getRules().getOffsetMs(time)
     const clock = new Date(time + offset).toUTCString().slice(-12)
-    const digits = new Date(Math.abs(offset)).toISOString().slice(11, 16).replace(':', '')
-    return `${clock}${offset < 0 ? '-' : '+'}${digits} (${getRules().getName(time)})`
+    return clock + getRules().describe(time)
   }
   for (const name of ['toString', 'toTimeString'])
     patches.replace<Date>(prototype, name, (date, _, callOriginal) => {

@@ -7,8 +7,9 @@ import { escapeForTerminal } from '../../simulator/data/format.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { resetTraps, selfGuardingGlobals } from '../../simulator/simulation/determinism-guard.ts'
 import { replaceIntlDefaults } from './intl-defaults.ts'
-import { imitateLocalDates, imitateTimeTexts, ZoneRules } from './local-dates.ts'
+import { imitateLocalDates, imitateTimeTexts } from './local-dates.ts'
 import { Patches } from './patches.ts'
+import { ZoneRules } from './zone-rules.ts'
 
 /** Has only the settings that differ from the machine's. */
 export type Region = Partial<Pick<HostSettings, 'timeZone' | 'locale'>>

@@ -27,7 +27,10 @@ function createDateTimeFormat(
     Class,
     [
       locales,
-      { ...Object(options), timeZone: Object(options).timeZone ?? findTimeZone()?.name ?? 'UTC' },
+      {
+        ...Object(options),
+        timeZone: Object(options).timeZone ?? findTimeZone()?.timeZone ?? 'UTC',
+      },
     ],
     target,
   )

@@ -58,7 +58,7 @@ function usesHostZone(): false {
   const zone = findTimeZone()
   if (zone === null) return false
   return currentProcess().abortUnsupported(
-    `SQLite's local time in the zone ${zone.name}`,
+    `SQLite's local time in the zone ${zone.timeZone}`,
     "convert the time in JavaScript, or give the program the variable TZ: 'UTC'",
   )
 }
