@@ -1,3 +1,4 @@
+import { getHeapStatistics } from 'node:v8'
 import { MessageChannel } from 'node:worker_threads'
 import type { Command } from 'commander'
 import type { HistoryCheckOptions } from '../../runner/history/history-models.ts'
@@ -7,6 +8,7 @@ import type {
   CheckHistoryTask,
   HistoryCheckResult,
 } from '../../runner/workers/check-history-worker.ts'
+import { UsageError } from '../../simulator/kernel/errors.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { formatTime, parseTime } from '../../simulator/kernel/time.ts'
 import { type ExitCode, exitCodes } from '../exit-codes.ts'
@@ -76,6 +78,10 @@ async function checkInWorker(
       },
     )
   } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY') {
+      if (earlyResult?.verdict === 'invalid') return earlyResult
+      throw createMemoryError(path)
+    }
     if (!killController.signal.aborted) throw error
     const explanation = `Not decided within ${formatTime(budgetMicros)}, reading included; a larger --budget may help.`
     return earlyResult ?? { verdict: 'unknown', explanation, details: {}, operations: null }
@@ -83,6 +89,14 @@ async function checkInWorker(
     for (const cancel of cancellers) cancel()
     if (input) process.stdin.destroy()
   }
+}
+
+function createMemoryError(path: string): UsageError {
+  const gibibytes = getHeapStatistics().heap_size_limit / 2 ** 30
+  const megabytes = 1_024 * Math.ceil(2 * gibibytes)
+  return new UsageError(
+    `The history in ${path === '-' ? 'standard input' : path} needs more memory than Node's heap has. Give it more, in MB, as with the environment variable NODE_OPTIONS=--max-old-space-size=${megabytes}.`,
+  )
 }
 
 function startRealTimer(onEnd: () => void, delayMs: number): () => void {

@@ -1,3 +1,4 @@
+import { checkStoredDepth } from '../../simulator/data/input-limits.ts'
 import { deserialize, serialize } from '../../simulator/data/serialize.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
@@ -34,7 +35,9 @@ export function encodeLink(link: PlaygroundLink): string {
  * @throws Error if it is damaged, or has another format.
  */
 export function decodeLink(fragment: string): PlaygroundLink {
-  const stored = deserialize(decodeURIComponent(fragment)) as PlaygroundLink & { format?: string }
+  const json = decodeURIComponent(fragment)
+  checkStoredDepth(json, 'the link')
+  const stored = deserialize(json) as PlaygroundLink & { format?: string }
   const { format = linkFormat, setup, edits, time, story } = stored
   if (format !== linkFormat)
     throw new UsageError(

@@ -2,8 +2,11 @@
 // line followed by one line per slice of seeds or of systematic runs.
 
 import { hash } from 'node:crypto'
+import { isFile } from '../../corpus/project.ts'
+import { checkLineSizes } from '../../corpus/text-file.ts'
 import type { StrategyName } from '../../explore/guided/strategy-names.ts'
 import { fingerprint } from '../../simulator/data/fingerprint.ts'
+import { checkStoredDepth } from '../../simulator/data/input-limits.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import type { RangeFindings } from '../campaign/dispatcher.ts'
@@ -119,7 +122,9 @@ async function readResultFile(path: string): Promise<ShardResult[]> {
   const description = 'a part that run --shard wrote'
   const advice = 'fetch the file again, or run its shard again'
   const shardResults: ShardResult[] = []
+  if (isFile(path)) checkLineSizes(path)
   for await (const { text, location } of readLines(path, description)) {
+    checkStoredDepth(text, location)
     const line = fromJson<Line>(text)
     const hasFormat = (name: string) =>
       line?.format === name || text.startsWith(`{"format":"${name}"`)

@@ -5,6 +5,7 @@ import type { Tinypool } from 'tinypool'
 import { getActiveRegion, type Region } from '../../corpus/region/region.ts'
 import { commandFilter } from '../../credentials/credential-filter.ts'
 import { isDebugging } from '../../processes/debugging.ts'
+import { explainOverflow } from '../../simulator/data/depth.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'
@@ -156,7 +157,8 @@ async function send<Task, Progress, Result>(
     return reply
   } catch (error) {
     if (mainThreadReason !== undefined) return { mainThreadReason }
-    throw watchdog.stall === undefined ? error : new StallError(watchdog.stall)
+    if (watchdog.stall !== undefined) throw new StallError(watchdog.stall)
+    throw explainOverflow(error, request.task.value, 'the input')
   } finally {
     signal?.removeEventListener('abort', onStop)
     watchdog.stop()

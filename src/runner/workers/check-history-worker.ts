@@ -4,6 +4,7 @@ import type { MessagePort } from 'node:worker_threads'
 import { HistoryReader } from '../../simulator/checkers/formats/history-reader.ts'
 import { AmbiguousOrderError } from '../../simulator/checkers/formats/operation-pairing.ts'
 import type { HistoryVerdict } from '../../simulator/checkers/history-property.ts'
+import { shortenLongLines } from '../../simulator/checkers/long-text.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { ParsedHistory } from '../history/history-checker.ts'
 import {
@@ -37,11 +38,16 @@ export default defineWorker<CheckHistoryTask, HistoryCheckResult>(async (task) =
       const explanation = 'The history has no client operations to check.'
       return { verdict: 'unknown', explanation, details: {}, operations }
     }
+    const complete = (result: HistoryVerdict): HistoryCheckResult => ({
+      ...result,
+      explanation: shortenLongLines(result.explanation),
+      operations,
+    })
     const onEarlyVerdict = (result: HistoryVerdict) => {
-      if (reportsEarly) port.postMessage({ ...result, operations })
+      if (reportsEarly) port.postMessage(complete(result))
     }
     try {
-      return { ...checker(history, { stop, onEarlyVerdict }), operations }
+      return complete(checker(history, { stop, onEarlyVerdict }))
     } catch (error) {
       throw error instanceof UsageError ? prefixWithPath(path, error) : error
     }
@@ -91,5 +97,5 @@ async function* receiveChunks(port: MessagePort): AsyncGenerator<Uint8Array> {
 }
 
 function prefixWithPath(path: string, { message }: UsageError): UsageError {
-  return new UsageError(`${path === '-' ? 'standard input' : path}: ${message}`)
+  return new UsageError(`${path === '-' ? 'standard input' : path}: ${shortenLongLines(message)}`)
 }

@@ -1,6 +1,7 @@
 import { UsageError } from '../kernel/errors.ts'
 import { warnOfAssumption } from './assumption-warnings.ts'
 import { getClientName, type History } from './history.ts'
+import { shortenLongLines } from './long-text.ts'
 import { type Property, undecided } from './property.ts'
 
 /** The result of checking a whole history. */
@@ -36,7 +37,7 @@ export function createHistoryProperty(
   { hasSessions = false } = {},
 ): Property {
   const toViolation = ({ verdict, messages, isUndecided }: HistoryCheckResult) =>
-    verdict === 'invalid' ? messages.join('\n') : isUndecided ? undecided : null
+    verdict === 'invalid' ? shortenLongLines(messages.join('\n')) : isUndecided ? undecided : null
   const countChecked = (history: History, { verdict }: HistoryCheckResult) =>
     verdict === 'unknown' ? 0 : history.filter(({ outcome }) => outcome === 'ok').length
   // A client may start a new session after a timeout, as Jepsen's do, so this is only a warning.

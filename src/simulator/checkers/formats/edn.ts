@@ -1,10 +1,10 @@
 import {
+  checkDepth,
+  checkLength,
   createLineError,
   excerpt,
   type Form,
   type FormReader,
-  MAX_DEPTH,
-  MAX_VALUE_LENGTH,
   parseInteger,
 } from './form.ts'
 
@@ -42,8 +42,7 @@ export class EdnReader implements FormReader {
     while (end > 0 && !isSpace(text, end - 1)) end--
     if (end === 0) {
       this.buffered += text
-      if (this.buffered.length > MAX_VALUE_LENGTH)
-        throw createLineError(this.line, 'expected EDN, got a text without any space.')
+      checkLength(this.buffered.length, this.line, 'a text without any space')
       return []
     }
     const complete = this.buffered + text.slice(0, end)
@@ -132,9 +131,7 @@ export class EdnReader implements FormReader {
     }
     parts.push(text.slice(start))
     this.stringLength += text.length - start
-    if (this.stringLength > MAX_VALUE_LENGTH) {
-      throw createLineError(this.stringLine, 'expected the string that begins here to end.')
-    }
+    checkLength(this.stringLength, this.stringLine, 'the string that begins here')
     return text.length
   }
 
@@ -162,8 +159,7 @@ export class EdnReader implements FormReader {
   }
 
   private openBracket(bracket: OpenForm['bracket']): void {
-    if (this.stack.length >= MAX_DEPTH)
-      throw createLineError(this.line, `expected nesting no deeper than ${MAX_DEPTH}.`)
+    checkDepth(this.stack.length + 1, this.line)
     const isTopLevel =
       this.streamsElements &&
       (bracket === '[' || bracket === '(') &&
@@ -195,7 +191,10 @@ export class EdnReader implements FormReader {
     const entries: [string, unknown][] = []
     for (let i = 0; i < open.items.length; i += 2) {
       const key = open.items[i]
-      entries.push([typeof key === 'string' ? key : JSON.stringify(key), open.items[i + 1]])
+      const name = typeof key === 'string' ? key : JSON.stringify(key)
+      // Each map that is the key of another doubles the escapes.
+      checkLength(name.length, open.line, 'each key of the map that begins here, as JSON,')
+      entries.push([name, open.items[i + 1]])
     }
     this.emit(Object.fromEntries(entries), open.line)
   }

@@ -1,4 +1,6 @@
+import { inputLimits } from '../../data/input-limits.ts'
 import { UsageError } from '../../kernel/errors.ts'
+import { formatCount } from '../../kernel/number-format.ts'
 
 /** One parsed top-level value of a history file, and the line it starts on (1-based). */
 export interface Form {
@@ -20,14 +22,25 @@ export interface FormReader {
   finish(): readonly Form[]
 }
 
-/** Deeper nesting is rejected, because it could overflow the stack of recursive code. */
-export const MAX_DEPTH = 200
-
-/** In characters. A longer value almost certainly has a missing quote or bracket. */
-export const MAX_VALUE_LENGTH = 50_000_000
-
 export function createLineError(line: number, message: string): UsageError {
   return new UsageError(`line ${line}: ${message}`)
+}
+
+/** @throws UsageError with the line number, if a value has more levels than a history may. */
+export function checkDepth(depth: number, line: number): void {
+  const { historyDepth } = inputLimits
+  if (depth > historyDepth)
+    throw createLineError(line, `expected nesting no deeper than ${historyDepth}.`)
+}
+
+/** @throws UsageError with the line number, if `subject` is longer than a value may be. */
+export function checkLength(length: number, line: number, subject: string): void {
+  const { historyValueLength } = inputLimits
+  if (length > historyValueLength)
+    throw createLineError(
+      line,
+      `expected ${subject} to end within ${formatCount(historyValueLength)} characters.`,
+    )
 }
 
 /** Shortens a text for an error message. */

@@ -3,7 +3,7 @@ import * as is from '../../options/checks.ts'
 import type { History } from '../history.ts'
 import type { ParsedInput } from './drains.ts'
 import { EdnReader } from './edn.ts'
-import { createLineError, type Form, type FormReader } from './form.ts'
+import { checkLength, createLineError, type Form, type FormReader } from './form.ts'
 import { JepsenLogReader } from './jepsen-log.ts'
 import { JsonReader } from './json.ts'
 import { OperationPairing } from './operation-pairing.ts'
@@ -81,8 +81,11 @@ export class HistoryReader {
       return
     }
     this.prefix += text
-    const format = formatOf(this.prefix)
-    if (format === null) return
+    const format = /[^\s,\uFEFF]/.test(text) ? formatOf(this.prefix) : null
+    if (format === null) {
+      checkLength(this.prefix.length, 1, 'the blank start of the text')
+      return
+    }
     this.reader = new formReaders[format]()
     this.consume(this.reader.push(this.prefix))
     this.prefix = ''

@@ -1,5 +1,5 @@
 import { parseEdn } from './edn.ts'
-import { createLineError, excerpt, type Form, type FormReader, MAX_VALUE_LENGTH } from './form.ts'
+import { checkLength, createLineError, excerpt, type Form, type FormReader } from './form.ts'
 
 /** Matches process, type, function and value, separated by whitespace, after any logger prefix. */
 const operationLine = /(?:^|\s)("[^"]*"|[^\s"]+)\s+:(invoke|ok|fail|info)\s+(:?)(\S+)(?:\s+(.*))?$/
@@ -17,16 +17,20 @@ const eventType = /^:?(?:invoke|ok|fail|info)$/i
  */
 export class JepsenLogReader implements FormReader {
   private buffered = ''
+  private endsWithReturn = false
   private line = 0
   private readonly processes = new Set<string>()
   private readonly functions = new Set(['read', 'write', 'cas', 'txn'])
 
   push(text: string): readonly Form[] {
-    // A trailing CR stays buffered, because it may be the first half of a CRLF.
-    const lines = (this.buffered + text).split(/\r?\n|\r(?!$)/)
+    if (text === '') return []
+    // Only the new text is searched, so that a long line is not read again with each chunk.
+    const rest = this.endsWithReturn ? text.replace(/^\n/, '') : text
+    const lines = rest.split(/\r\n?|\n/)
+    this.endsWithReturn = text.endsWith('\r')
+    lines[0] = this.buffered + lines[0]
     this.buffered = lines.pop()!
-    if (this.buffered.length > MAX_VALUE_LENGTH)
-      throw createLineError(this.line + 1, 'expected the line to end.')
+    checkLength(this.buffered.length, this.line + 1, 'the line')
     return lines.flatMap((line) => this.read(line))
   }
 

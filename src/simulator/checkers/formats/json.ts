@@ -1,10 +1,10 @@
 import {
+  checkDepth,
+  checkLength,
   createLineError,
   excerpt,
   type Form,
   type FormReader,
-  MAX_DEPTH,
-  MAX_VALUE_LENGTH,
   parseInteger,
 } from './form.ts'
 
@@ -39,10 +39,8 @@ export class JsonReader implements FormReader {
           start = offset
         } else this.readSeparator(char)
       } else if (char === '"') this.inString = true
-      else if (char === '{' || char === '[') {
-        if (++this.depth > MAX_DEPTH)
-          throw createLineError(this.line, `expected nesting no deeper than ${MAX_DEPTH}.`)
-      } else if (char === '}' || char === ']') {
+      else if (char === '{' || char === '[') checkDepth(++this.depth, this.line)
+      else if (char === '}' || char === ']') {
         if (--this.depth > 0) continue
         this.forms.push({
           value: this.parse(this.text + text.slice(start, offset + 1)),
@@ -53,8 +51,7 @@ export class JsonReader implements FormReader {
       }
     }
     if (start !== -1) this.text += text.slice(start)
-    if (this.text.length > MAX_VALUE_LENGTH)
-      throw createLineError(this.startLine, 'expected the JSON object that begins here to end.')
+    checkLength(this.text.length, this.startLine, 'the JSON object that begins here')
     const forms = this.forms
     this.forms = []
     return forms
@@ -86,7 +83,7 @@ export class JsonReader implements FormReader {
 }
 
 function quoteLargeIntegers(text: string): string {
-  return text.replace(/"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g, (part) =>
+  return text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g, (part) =>
     /^-?\d{16,}$/.test(part) ? JSON.stringify(parseInteger(part)) : part,
   )
 }

@@ -1,6 +1,7 @@
 import { cutMiddle, formatValue } from '../../data/format.ts'
 import { formatTime } from '../../kernel/time.ts'
 import type { History, Operation } from '../history.ts'
+import { shortenLongLines } from '../long-text.ts'
 import type { ListAnomaly } from './list-anomaly.ts'
 import { type Key, type Model, mutatingSteps, mutationAdvice } from './model.ts'
 
@@ -74,17 +75,21 @@ export function describeViolation<State, Input, Output>(
 ): string {
   const { key, stuck, partials, minimal, isMinimal, anomaly } = violation
   const describe = (operation: Operation<Input, Output>) =>
-    cutMiddle(describeOperation(operation, model), anomaly ? shortOperationLength : Infinity)
+    anomaly
+      ? cutMiddle(describeOperation(operation, model), shortOperationLength)
+      : shortenLongLines(describeOperation(operation, model))
   const object =
     key === undefined || key === null || key === ''
       ? model.name
-      : `${model.name} ${formatValue(key)}`
-  const states = [...new Set(partials.map(({ state }) => describeState(state, model)))]
+      : `${model.name} ${shortenLongLines(formatValue(key))}`
+  const states = [...new Set(partials.map(({ state }) => describeState(state, model)))].map(
+    shortenLongLines,
+  )
   const position = `position ${stuck.returned}`
   const returnTime =
     stuck.returnedAt === undefined ? position : `${formatTime(stuck.returnedAt)} (${position})`
   const reasons = anomaly
-    ? [`The read ${anomaly.text}:`]
+    ? [`The read ${shortenLongLines(anomaly.text)}:`]
     : [
         `The operations that returned earlier are linearizable, and leave ${states.join(', or ')}.`,
         isMinimal

@@ -119,6 +119,11 @@ function parseSendsAndPolls({ input, output, outcome }: Operation, location: str
 function parseRecord(log: string, record: unknown, location: string): ObservedRecord {
   const [offset, value] =
     Array.isArray(record) && record.length === 2 ? (record as readonly unknown[]) : []
+  // The readers of histories keep such an integer as a string of its digits.
+  if (typeof offset !== 'object' && Math.abs(Number(offset)) > Number.MAX_SAFE_INTEGER)
+    throw new UsageError(
+      `Expected the offsets of ${location} to be below 2^53, got ${offset} in ${log}; subtract the log's first offset from each.`,
+    )
   if (offset !== null && !Number.isSafeInteger(offset))
     throw new UsageError(
       `Expected ${location} to return each record as [offset, value], got ${formatValue(record)} of ${log}.`,
