@@ -5,8 +5,9 @@ import {
   parseFailure,
 } from '../explore/replay/failure-record.ts'
 import { downsampleTrail } from '../explore/replay/prefix-hashes.ts'
+import { checkStoredDepth } from '../simulator/data/input-limits.ts'
 import { deserialize, serialize } from '../simulator/data/serialize.ts'
-import { UsageError } from '../simulator/kernel/errors.ts'
+import { getErrorMessage, UsageError } from '../simulator/kernel/errors.ts'
 import { hashText } from '../simulator/kernel/text-hash.ts'
 import { withoutUndefined } from '../simulator/options/defaults.ts'
 import { withExactPlans } from '../simulator/simulation/scenario/plan-json.ts'
@@ -74,8 +75,7 @@ export function parseToken(token: string): FailureRecord {
     throw new UsageError(
       `Expected a whole token (${prefix}…), but the checksum of ${abbreviate(token)} does not match; was it cut off when it was copied?`,
     )
-  const json = Buffer.from(body, 'base64url').toString()
-  const [engine, scenario, property, hash, plan, ...rest] = deserialize(json) as unknown[]
+  const [engine, scenario, property, hash, plan, ...rest] = decodeFields(body)
   const failsAssertion = rest.at(-1) === true
   const trail = failsAssertion ? rest.slice(0, -1) : rest
   const [events, every, hashes, optionalFields] = trail
@@ -91,6 +91,16 @@ export function parseToken(token: string): FailureRecord {
     ...(failsAssertion && { failsAssertion }),
   }
   return parseFailure(serialize(record, withExactPlans), 'the token')
+}
+
+function decodeFields(body: string): unknown[] {
+  const json = Buffer.from(body, 'base64url').toString()
+  checkStoredDepth(json, 'the token')
+  try {
+    return [...(deserialize(json) as unknown[])]
+  } catch (error) {
+    throw new UsageError(`Expected the token to hold a failure, but ${getErrorMessage(error)}.`)
+  }
 }
 
 function computeChecksum(body: string): string {

@@ -1,3 +1,4 @@
+import { checkStoredDepth } from '../simulator/data/input-limits.ts'
 import { type Fields, isObject } from '../simulator/data/kind.ts'
 import { deserialize, serialize } from '../simulator/data/serialize.ts'
 import type { AxisKind } from './model/axis.ts'
@@ -133,6 +134,7 @@ export function parseUrlState(hash: string): UrlState {
 
 function parseFields(text: string): Fields {
   try {
+    checkStoredDepth(text, 'the link')
     const value = deserialize(text)
     return isObject(value) ? (value as Fields) : {}
   } catch {

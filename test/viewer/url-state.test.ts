@@ -104,6 +104,12 @@ it('reads the shrunk run and a removed fault from a link of 0.10.0', () => {
   expect(parseUrlState(hash)).toMatchObject({ isShrunk: true, changes, run: 'branch' })
 })
 
+it('ignores a change that is nested too deeply', () => {
+  const extra = '['.repeat(20_000) + ']'.repeat(20_000)
+  const hash = `#change={"type":"without","fault":0,"extra":${extra}}`
+  expect(parseUrlState(hash).changes).toHaveLength(0)
+})
+
 it('ignores invalid parameters', () => {
   const hash =
     '#event=x&view=9..1&change={"type":"nothing"}&change=oops&change={"type":"seed"}&run=both&axis=up'

@@ -1,4 +1,6 @@
+import { explainOverflow } from '../../simulator/data/depth.ts'
 import { equal } from '../../simulator/data/equal.ts'
+import { checkStoredDepth } from '../../simulator/data/input-limits.ts'
 import { isObject } from '../../simulator/data/kind.ts'
 import { deserialize } from '../../simulator/data/serialize.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -101,6 +103,7 @@ export function computeSavedPrefixHashes(events: Journal): Trail {
  *   failure record.
  */
 export function parseFailure(text: string, where: string): FailureRecord {
+  checkStoredDepth(text, where)
   let value: unknown
   try {
     value = deserialize(text.replace(/^\uFEFF/, ''))
@@ -114,6 +117,14 @@ export function parseFailure(text: string, where: string): FailureRecord {
       `Expected ${where} to be the JSON of a failure, but ${(error as Error).message}.`,
     )
   }
+  try {
+    return validateFailure(value, where)
+  } catch (error) {
+    throw explainOverflow(error, value, where)
+  }
+}
+
+function validateFailure(value: unknown, where: string): FailureRecord {
   const record = value as Partial<Record<keyof FailureRecord, unknown>> | null
   const format = typeof record === 'object' ? record?.format : undefined
   if (typeof format !== 'string' || !format.startsWith('lightcone-failure/'))

@@ -1,12 +1,17 @@
 import { readFileSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { parseToken } from '../../../src/corpus/token.ts'
 import { decodeLink } from '../../../src/explore/recording/playground-link.ts'
+import { base64url } from '../../../src/explore/replay/base64url.ts'
+import { parseFailure } from '../../../src/explore/replay/failure-record.ts'
 import {
   HistoryReader,
   readHistory,
 } from '../../../src/simulator/checkers/formats/history-reader.ts'
 import { checkStoredDepth, inputLimits } from '../../../src/simulator/data/input-limits.ts'
+import { UsageError } from '../../../src/simulator/kernel/errors.ts'
+import { hashText } from '../../../src/simulator/kernel/text-hash.ts'
 import { BuiltCommand } from '../../cli/built-command.ts'
 
 const nest = (depth: number) => '['.repeat(depth) + ']'.repeat(depth)
@@ -14,6 +19,12 @@ const tooDeep = 'at most 10,000 levels deep'
 
 const saved = readFileSync('test/released/corpus/lock/mutual-exclusion-395e1056.json', 'utf8')
 const withField = (json: string) => saved.replace('{', `{"extra": ${json},`)
+
+function createToken(json: string): string {
+  const body = Buffer.from(json).toString('base64url')
+  const digits = [0, 6, 12, 18, 24, 30].map((shift) => base64url[(hashText(body) >>> shift) & 63])
+  return `lc1_${body}${digits.join('')}`
+}
 
 it('the manual states the limits', () => {
   const manual = readFileSync('docs/limits.md', 'utf8')
@@ -32,8 +43,20 @@ it('only open brackets outside strings count as nesting', () => {
   expect(() => checkStoredDepth(`["\\\\",${nest(10_000)}]`, 'it')).toThrow(tooDeep)
 })
 
-it('a link that is nested too deeply is refused', () => {
-  expect(() => decodeLink(encodeURIComponent(nest(20_000)))).toThrow(tooDeep)
+it.each([
+  ['a saved failure', () => parseFailure(withField(nest(20_000)), 'it')],
+  ['a token', () => parseToken(createToken(nest(20_000)))],
+  ['a link', () => decodeLink(encodeURIComponent(nest(20_000)))],
+])('%s that is nested too deeply is refused', (_, read) => {
+  expect(read).toThrow(tooDeep)
+})
+
+it.each([
+  ['a deep field of the wrong type', () => parseFailure(`{"format": ${nest(9_999)}}`, 'it')],
+  ['a token without JSON', () => parseToken(createToken('[1'))],
+  ['a token without a list', () => parseToken(createToken('1'))],
+])('%s is a usage error', (_, read) => {
+  expect(read).toThrow(UsageError)
 })
 
 describe('a history', { tags: 'slow' }, () => {
@@ -91,6 +114,7 @@ describe('with a heap of 100 MB', { tags: 'slow' }, () => {
   })
 
   it.each([
+    ['replay', 20_000, tooDeep],
     ['merge', 20_000, tooDeep],
     ['replay', 9_000, 'nested less deeply'],
   ])('%s refuses %i levels', async (name, depth, message) => {
