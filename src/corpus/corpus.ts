@@ -65,7 +65,7 @@ export function readCorpus(folder: string): Corpus {
 export function readFailure(path: string): FailureRecord {
   if (!isFile(path))
     throw new UsageError(`Expected a saved failure at '${path}', got no such file.`)
-  return parseFailure(readTextFile(path), path)
+  return parseFailure(readTextFile(path), path, Buffer)
 }
 
 /** Returns a failure's path in the corpus, derived from its scenario, property and trace hash. */

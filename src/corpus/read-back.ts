@@ -28,7 +28,7 @@ export function findStorageProblem(
   const checked = restrictToProperty(scenario, property)
   const execute = (each: Plan) =>
     prepareReport(() => attemptTrial(() => simulate(checked, { ...watchdog, plan: each })))
-  const stored = parseFailure(formatFailureJson(failure), 'the failure').plan
+  const stored = parseFailure(formatFailureJson(failure), 'the failure', Buffer).plan
   const run = execute(stored)
   const fails = failure.failsAssertion
     ? (failsAssertion?.(stored) ?? true)

@@ -90,14 +90,14 @@ export function parseToken(token: string): FailureRecord {
     ...(trail.length > 0 && { trail: { events, every, hashes } }),
     ...(failsAssertion && { failsAssertion }),
   }
-  return parseFailure(serialize(record, withExactPlans), 'the token')
+  return parseFailure(serialize(record, withExactPlans), 'the token', Buffer)
 }
 
 function decodeFields(body: string): unknown[] {
   const json = Buffer.from(body, 'base64url').toString()
   checkStoredDepth(json, 'the token')
   try {
-    return [...(deserialize(json) as unknown[])]
+    return [...(deserialize(json, Buffer) as unknown[])]
   } catch (error) {
     throw new UsageError(`Expected the token to hold a failure, but ${getErrorMessage(error)}.`)
   }

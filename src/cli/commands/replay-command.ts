@@ -179,7 +179,8 @@ async function replay(
     await writeReplayReport(
       {
         ...target,
-        failure: run.failureJson === null ? null : parseFailure(run.failureJson, 'the failure'),
+        failure:
+          run.failureJson === null ? null : parseFailure(run.failureJson, 'the failure', Buffer),
       },
       shown,
       hasOtherEnd ? { until: run.endedAt } : {},

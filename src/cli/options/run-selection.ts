@@ -53,9 +53,9 @@ function refuseInlineFailure(failure: FailureRecord, argument: string): FailureR
  */
 function parseSharedPlan(argument: string): Plan | null {
   if (!argument.startsWith(planTokenPrefix) || existsSync(argument))
-    return isFile(argument) ? parsePlanFile(readTextFile(argument)) : null
+    return isFile(argument) ? parsePlanFile(readTextFile(argument), Buffer) : null
   const json = Buffer.from(argument.slice(planTokenPrefix.length), 'base64url').toString()
-  const plan = parsePlanFile(json)
+  const plan = parsePlanFile(json, Buffer)
   if (plan !== null) return plan
   throw new UsageError(
     `Expected a whole token (${planTokenPrefix}…), but it holds no plan; was it cut off when it was copied?`,

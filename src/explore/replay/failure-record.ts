@@ -2,7 +2,7 @@ import { explainOverflow } from '../../simulator/data/depth.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { checkStoredDepth } from '../../simulator/data/input-limits.ts'
 import { isObject } from '../../simulator/data/kind.ts'
-import { deserialize } from '../../simulator/data/serialize.ts'
+import { type BufferClass, deserialize } from '../../simulator/data/serialize.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
@@ -102,11 +102,11 @@ export function computeSavedPrefixHashes(events: Journal): Trail {
  * @throws UsageError naming `where`, if the text is malformed, has a newer format or is not a
  *   failure record.
  */
-export function parseFailure(text: string, where: string): FailureRecord {
+export function parseFailure(text: string, where: string, buffers?: BufferClass): FailureRecord {
   checkStoredDepth(text, where)
   let value: unknown
   try {
-    value = deserialize(text.replace(/^\uFEFF/, ''))
+    value = deserialize(text.replace(/^\uFEFF/, ''), buffers)
   } catch (error) {
     const marker = text.split('\n').findIndex((line) => /^(?:<{7}|={7}|>{7})/.test(line))
     if (marker >= 0)

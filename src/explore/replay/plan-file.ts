@@ -2,7 +2,7 @@
 // Its JSON is a plan, so `simulate` accepts it as well.
 
 import { isObject } from '../../simulator/data/kind.ts'
-import { deserialize, serialize } from '../../simulator/data/serialize.ts'
+import { type BufferClass, deserialize, serialize } from '../../simulator/data/serialize.ts'
 import { type Plan, planFormat } from '../../simulator/simulation/scenario/plan.ts'
 import { withExactPlans } from '../../simulator/simulation/scenario/plan-json.ts'
 
@@ -14,9 +14,9 @@ export function formatPlanFile(plan: Plan, source: NonNullable<Plan['source']>):
 }
 
 /** Returns `null` unless the text is the JSON of a plan. It does not validate the fields. */
-export function parsePlanFile(text: string): Plan | null {
+export function parsePlanFile(text: string, buffers?: BufferClass): Plan | null {
   try {
-    const value = deserialize(text)
+    const value = deserialize(text, buffers)
     if (!isObject(value)) return null
     const { format, seed } = value as Partial<Plan>
     // The first releases wrote no format.

@@ -24,7 +24,7 @@ export function fromJson<Value extends object>(text: string): Value | null {
           typeof part?.$number === 'string' ? Number(part.$number) : part,
         )
       : JSON.parse(text)
-    return typeof value === 'object' ? (fromJsonValue(value) as Value | null) : null
+    return typeof value === 'object' ? (fromJsonValue(value, Buffer) as Value | null) : null
   } catch {
     return null
   }

@@ -68,10 +68,15 @@ export function serialize(value: unknown, options: SerializeOptions = {}): strin
   return JSON.stringify(toJsonValue(value, options))
 }
 
+/** Node's `Buffer`, which the engine does not name. By default, one is read as a `Uint8Array`. */
+export interface BufferClass {
+  from(bytes: number[]): Uint8Array
+}
+
 /** @throws SyntaxError if the text is not JSON, or has a malformed tagged record. */
-export function deserialize(text: string): unknown {
+export function deserialize(text: string, buffers?: BufferClass): unknown {
   const json: unknown = JSON.parse(text)
-  return text.includes(tagKey) ? fromJsonValue(json) : json
+  return text.includes(tagKey) ? fromJsonValue(json, buffers) : json
 }
 
 /** The JSON value that {@link serialize} writes, for callers that lay out the text themselves. */
@@ -84,8 +89,8 @@ export function toJsonValue(value: unknown, options: SerializeOptions = {}): unk
 }
 
 /** The inverse of {@link toJsonValue}. It reuses, and changes, the objects that it is given. */
-export function fromJsonValue(json: unknown): unknown {
-  return decode(json, { ancestors: [], shared: new Map() })
+export function fromJsonValue(json: unknown, buffers: BufferClass = Uint8Array): unknown {
+  return decode(json, { ancestors: [], shared: new Map(), buffers })
 }
 
 /** JSON does not look inside maps and sets, nor at the fields of an object that has `toJSON`. */
@@ -232,6 +237,7 @@ interface Decoding {
   readonly ancestors: object[]
   /** By their ids. */
   readonly shared: Map<unknown, unknown>
+  readonly buffers: BufferClass
 }
 
 function decode(json: unknown, decoding: Decoding): unknown {
@@ -258,9 +264,6 @@ function decode(json: unknown, decoding: Decoding): unknown {
     throw new SyntaxError(`${JSON.stringify(json).slice(0, 80)} is not a serialized value`)
   return decoded
 }
-
-/** A browser has no `Buffer`. */
-const runtime = globalThis as { readonly Buffer?: { from(bytes: number[]): Uint8Array } }
 
 declare function atob(base64: string): string
 
@@ -298,7 +301,7 @@ function decodeCollection(
     ancestors.pop()
     return collection
   }
-  if (tag === 'Buffer') return (runtime.Buffer ?? Uint8Array).from(items as number[])
+  if (tag === 'Buffer') return decoding.buffers.from(items as number[])
   if (tag === 'ArrayBuffer' || tag === 'DataView') {
     const { buffer } = Uint8Array.from(items as number[])
     return tag === 'DataView' ? new DataView(buffer) : buffer

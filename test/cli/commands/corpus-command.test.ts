@@ -156,7 +156,7 @@ describe('the corpus', () => {
       command.write(failing, createStore({}))
       await command.run(['run', failing, '--jobs', '1', '--corpus', corpus])
       command.write(other, lock(true))
-      const { err } = await command.run(['corpus', 'prune', '--corpus', corpus])
+      const { err } = await command.run(['corpus', 'prune', '--passing', '--corpus', corpus])
       expect(readCorpus(join(command.folder, corpus)).saved).toHaveLength(1)
       expect(err).toContain('names both')
     },

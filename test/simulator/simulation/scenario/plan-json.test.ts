@@ -20,7 +20,7 @@ const createPlan = (...operations: unknown[]) => ({
 const names = { engine: '1.0.0', scenario: 'store', property: 'safe', hash: 'abc' }
 
 describe.for<[string, (failure: FailureRecord) => FailureRecord]>([
-  ['a file', (failure) => parseFailure(formatFailureJson(failure), 'the file')],
+  ['a file', (failure) => parseFailure(formatFailureJson(failure), 'the file', Buffer)],
   ['a token', (failure) => parseToken(encodeToken(failure))],
   ['a job of the queue', (failure) => fromJson(toJson(failure))!],
   ['a message between threads', (failure) => unpack(structuredClone(pack(failure)))],
