@@ -7,6 +7,7 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { Simulation } from '../../simulator/simulation/simulation.ts'
 import type { TraceEvent } from '../../simulator/trace/journal.ts'
 import type { Row } from '../explain/summary/row.ts'
+import { noteRun } from '../replay/run-credentials.ts'
 import { captureOutput, type PrintedCall } from './capture.ts'
 import { OutputTail, printedLinesMax, quote } from './printed-lines.ts'
 
@@ -45,7 +46,9 @@ export function recordOutput(
     else others.add(addOrigin(lines, step))
   }
   const options = { plan, record: true, ...(vitals && { vitals }) }
-  captureOutput(print, () => new Simulation(scenario, options).run())
+  const run = captureOutput(print, () => new Simulation(scenario, options).run())
+  // A line may have a credential without its name.
+  noteRun(scenario, run)
   const share = Math.max(stepLinesMin, Math.floor(printedLinesMax / steps.size))
   const otherLines = others.list(otherLinesMax).map(quote)
   return {

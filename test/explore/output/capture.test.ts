@@ -115,6 +115,19 @@ describe("a handler's console.log", { tags: 'slow' }, () => {
     expect(listLines({ out, err })).toHaveLength(1)
   })
 
+  const secret = 'Zq81xLm0PvT4'
+  const withSecret = createBankSource({
+    statement: "console.log('got', _message.password)",
+    isCorrect: true,
+  }).replace("type: 'deposit'", `type: 'deposit', password: '${secret}'`)
+  project.write('secret.ts', withSecret)
+
+  it('hides the credentials of a run that passes', async () => {
+    const { out } = await project.runInNewProcess('run secret.ts --seeds 1 --no-corpus'.split(' '))
+    expect(out).toMatch(/bank: got <secret \w+>/)
+    expect(out).not.toContain(secret)
+  })
+
   it('is diverted also through a reference that the file has kept', async () => {
     const source = createBankSource({ statement: "log('balance is', state.balance)" })
     project.write('kept.ts', `const { log } = console\n${source}`)
@@ -136,6 +149,7 @@ describe("a handler's console.log", { tags: 'slow' }, () => {
       fails: 'expect(bank).toUphold()',
       checks: 'check(bank, { seed: 1 })',
       passes: 'expect(fixed).toUphold({ seeds: 20 })',
+      hides: 'expect(secret).toUphold({ seeds: 20 })',
       runs: 'expect(simulate(fixed, { seed: 1 })).toUphold()',
     }
     project.write(
@@ -146,6 +160,7 @@ describe("a handler's console.log", { tags: 'slow' }, () => {
       import { expect, test } from 'vitest'
       import bank from './bank.js'
       import fixed from './fixed.js'
+      import secret from './secret.js'
       ${Object.entries(tests)
         .map(([name, code]) => `test('${name}', () => ${code})`)
         .join('\n')}`,
@@ -156,6 +171,7 @@ describe("a handler's console.log", { tags: 'slow' }, () => {
       { cwd: project.folder, encoding: 'utf8', env: { ...process.env, NO_COLOR: '1' } },
     )
     expect(stdout).toMatch(/> passes\nPrinted in seed 1:\n> [\d.]+ ms, bank: balance is 10\n\n/)
+    expect(stdout).toMatch(/> hides\nPrinted in seed 1:\n> [\d.]+ ms, bank: got <secret \w+>\n/)
     expect(stdout).toMatch(/> runs\nbalance is 10\n\n/)
     expect(listLines({ out: stdout, err: '' })).toHaveLength(2)
     expect(listLines({ out: '', err: stderr })).toEqual([...both, ...both])

@@ -321,7 +321,9 @@ export class RunSession {
       const { printingPlan, batch } = outcome
       const hasOtherOutput = canRerun && printingPlan !== undefined && batch.failures.length === 0
       reports.push([
-        ...(hasOtherOutput ? formatRunOutput(outcome.scenario, printingPlan) : []),
+        ...(hasOtherOutput
+          ? commandFilter.collect(() => formatRunOutput(outcome.scenario, printingPlan))
+          : []),
         ...formatFailureReport(outcome, warning, describe),
         ...saved,
         ...formatStuckSeed(outcome),
