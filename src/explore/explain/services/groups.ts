@@ -37,7 +37,7 @@ const unservedRequestsMax = 8
 
 /** @param property The violated one; `undefined` for a thrown error. */
 export function findGroups(
-  { events }: AnnotatedRun,
+  { events, nodes }: AnnotatedRun,
   replicaEvents: ReplicaEvents,
   property: Property | undefined,
   reads: PropertyReads,
@@ -48,6 +48,7 @@ export function findGroups(
     .flatMap(([event, { steps, callbacks }]) =>
       steps.map((step) => ({ ...step, event, callbacks })),
     )
+  const running = new Set(nodes.filter(({ status }) => status === 'up').map(({ id }) => id))
   const findRoot = connectReplicas(all, (index) => events[index]!.event.peer)
   return [...groupBy(all, ({ replica }) => findRoot(replica)).values()].map((steps) => {
     const replicas = [...new Set(steps.map(({ replica }) => replica))]
@@ -62,7 +63,7 @@ export function findGroups(
       !isAboutProtocol(property, reads, replicas) &&
       !(property?.readsTrace && failing.length > 0 && failing.every(isInternal)) &&
       actsAsOneMachine(steps) &&
-      (property?.type !== 'eventually' || isServing(replicas, steps))
+      (property?.type !== 'eventually' || isServing(replicas, steps, running))
     return { replicas, steps, commands, isFolded }
   })
 }
@@ -171,10 +172,16 @@ function actsAsOneMachine(steps: Group['steps']): boolean {
   return true
 }
 
-function isServing(replicas: readonly Replica[], steps: Group['steps']): boolean {
+/** @param running The nodes that are up at the end. Any other still has the role of its last step. */
+function isServing(
+  replicas: readonly Replica[],
+  steps: Group['steps'],
+  running: ReadonlySet<string>,
+): boolean {
   const lastServed = steps.findLastIndex(({ calls }) => calls.length > 0)
   const unserved = steps.slice(lastServed + 1).filter(isRequest)
   return (
-    replicas.some(({ leadership }) => leadership !== null) && unserved.length <= unservedRequestsMax
+    replicas.some(({ node, leadership }) => leadership !== null && running.has(node)) &&
+    unserved.length <= unservedRequestsMax
   )
 }

@@ -118,6 +118,13 @@ describe('a group keeps its steps, while the others fold,', { tags: 'slow' }, ()
     expectKept(idle, { faults, holds: never })
   })
 
+  it('if a goal is missed and its leader is down', () => {
+    const slow = raft({ machine, members: servers, electionTimeout: [ms(5000), ms(6000)] })
+    const idle = { ...nodes, n2: slow, n3: slow, payer: payer({ servers, groups: [] }) }
+    expect(findFolded(explainSystem(idle, { holds: never }))).toBe('Raft (n1, n2, n3)')
+    expectKept(idle, { faults: [at(ms(900), crash('n1'))], holds: never })
+  })
+
   it('if a goal is missed and it leaves its requests unserved', () => {
     const n1 = raft({ machine, members: servers, electionTimeout: [ms(60), ms(70)] })
     expectKept({ ...nodes, n1, payer: payer({ servers: ['n2'] }) })
