@@ -4,6 +4,8 @@
 import { UsageError } from '../kernel/errors.ts'
 import { formatCount } from '../kernel/number-format.ts'
 
+const mebibyte = 1024 * 1024
+
 export const inputLimits = {
   /** Levels of nesting in a history. The checkers recurse, and must not overflow the stack. */
   historyDepth: 200,
@@ -12,7 +14,7 @@ export const inputLimits = {
   /** Levels of nesting in what lightcone has stored. */
   storedDepth: 10_000,
   /** Bytes of a text that is read whole. V8 has no larger strings. */
-  textBytes: 512 * 2 ** 20,
+  textBytes: 512 * mebibyte,
 } as const
 
 /** @throws UsageError naming `where`, if a JSON text is nested more deeply than `storedDepth`. */
@@ -39,6 +41,6 @@ export function checkTextSize(length: number, where: string): void {
   const stringHeaderBytes = 24
   if (length > textBytes - stringHeaderBytes)
     throw new UsageError(
-      `Expected ${where} to be smaller than ${textBytes / 2 ** 20} MiB, got more.`,
+      `Expected ${where} to be smaller than ${textBytes / mebibyte} MiB, got more.`,
     )
 }
