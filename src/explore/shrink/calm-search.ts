@@ -16,8 +16,8 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { SentMessage } from '../../simulator/simulation/transport/pinned-network.ts'
-import { hasMovableFaults, isMovable } from '../guided/allowed-faults.ts'
-import { ConfirmedRun, createVariant } from '../guided/confirmed-run.ts'
+import { AllowedFaults, hasMovableFaults, isMovable } from '../guided/allowed-faults.ts'
+import { ConfirmedRun, createVariant, type Variant } from '../guided/confirmed-run.ts'
 import {
   findGlue,
   type GlueTraffic,
@@ -61,14 +61,15 @@ export class CalmSearch {
   /** Returns a plan with the same failure, and faults at one kind of step; `null` if none is found. */
   findFailure(): Plan | null {
     const { scenario, original, trials, control } = this.context
-    if (!mayHaveGlue(scenario) || !hasMovableFaults(scenario) || this.stop()) return null
+    if (!hasMovableFaults(scenario) || this.stop()) return null
+    const variant = createVariant(scenario)
+    if (!mayHaveGlue(scenario, variant.allowedFaults)) return null
     const failing = trials.run(this.best.plan, { recordSent: true })
     if (failing === null) return null
     const violation = failing.violations[0]!
-    const variant = createVariant(scenario)
     if (variant.checked.holds.length < scenario.holds.length) return null
     const calm = this.createCalmPlan()
-    const aims = this.listAims(failing.sent!, violation, calm)
+    const aims = this.listAims(failing.sent!, violation, this.findCalmGlue(calm, variant))
     const isCheckedAtEnd = control.isLiveness || dependsOnEnd(scenario, violation)
     const until = isCheckedAtEnd ? Infinity : durationFactor * violation.at
     const mayRedraw = this.hasOwnWorkload()
@@ -89,11 +90,15 @@ export class CalmSearch {
   }
 
   /** Lists what the plan's faults did to the glue: crashes first, and then the rarest steps. */
-  private listAims(sent: readonly SentMessage[], { at }: Violation, calm: Plan): StepAim[] {
+  private listAims(
+    sent: readonly SentMessage[],
+    { at }: Violation,
+    calmGlue: readonly GlueTraffic[],
+  ): StepAim[] {
     const { scenario, limits } = this.context
     const faults = this.best.plan.faults.filter((timed) => limits.isGenerated(timed))
     const nodes = Object.keys(scenario.nodes)
-    const aims = this.findCalmGlue(calm).flatMap((glue) => {
+    const aims = calmGlue.flatMap((glue) => {
       const { nodeKind } = glue
       const messages = sent.filter(
         (each) => each.at <= at && scenario.nodes[each.from]!.definition.kind === nodeKind,
@@ -117,13 +122,13 @@ export class CalmSearch {
   }
 
   /** The stalled run would mislead: it may lack nodes, and its retries inflate the counts. */
-  private findCalmGlue(plan: Plan): GlueTraffic[] {
+  private findCalmGlue(plan: Plan, { allowedFaults }: Variant): GlueTraffic[] {
     const { scenario, trials } = this.context
     const options = { plan, until: getFaultContext(scenario).until, recordSent: true }
     const run = attemptTrial(() =>
       simulate({ ...scenario, holds: [] }, { ...options, ...trials.watchdogOptions }),
     )
-    return findGlue(scenario, run?.sent ?? [])
+    return findGlue(scenario, allowedFaults, run?.sent ?? [])
   }
 
   /**
@@ -164,7 +169,9 @@ export class CalmSearch {
 
 /** Whether a plan is that of an aimed run: a guided run that has only crashed one kind of glue node. */
 export function isAimedRun({ scenario, limits }: ShrinkContext, { plan, sent = [] }: Run): boolean {
-  if (parseGuidedRunNumber(plan.seed) === null || !mayHaveGlue(scenario)) return false
+  if (parseGuidedRunNumber(plan.seed) === null) return false
+  const allowedFaults = new AllowedFaults(scenario)
+  if (!mayHaveGlue(scenario, allowedFaults)) return false
   const targets = [
     ...plan.faults.flatMap((timed) => {
       if (!limits.isGenerated(timed) || !isMovable(timed.fault)) return []
@@ -173,7 +180,8 @@ export function isAimedRun({ scenario, limits }: ShrinkContext, { plan, sent = [
     ...(plan.pins ?? []).map(({ from, arrivals }) => (arrivals.length === 0 ? from : null)),
   ]
   const kinds = new Set(targets.map((id) => id && scenario.nodes[id]!.definition.kind))
-  return kinds.size === 1 && findGlue(scenario, sent).some(({ nodeKind }) => kinds.has(nodeKind))
+  const glue = findGlue(scenario, allowedFaults, sent)
+  return kinds.size === 1 && glue.some(({ nodeKind }) => kinds.has(nodeKind))
 }
 
 type Hit = readonly [SentMessage, AimAction]

@@ -39,6 +39,12 @@ export function findService(definition: NodeDefinition): Service | undefined {
   return services.get(findOriginal(definition))
 }
 
+/** Whether a kind of node provides a service, or has a part that does. */
+export function mayHaveReplicas(definition: NodeDefinition): boolean {
+  const parts = definition.holding?.kinds ?? []
+  return findService(definition) !== undefined || parts.some((it) => mayHaveReplicas(it.definition))
+}
+
 /** A command or query, as a replica passes it to its state machine. */
 export interface MachineCall {
   /** The position of a command in the log; `null` for a query. */

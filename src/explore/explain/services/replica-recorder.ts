@@ -5,11 +5,12 @@ import type { PathKey } from '../../../simulator/data/change.ts'
 import { cloneGraph } from '../../../simulator/data/clone.ts'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import type { AnyMessage } from '../../../simulator/node/context.ts'
-import type { NodeDefinition, NodeSpec } from '../../../simulator/node/definition.ts'
+import type { NodeSpec } from '../../../simulator/node/definition.ts'
 import type { NodeInstance } from '../../../simulator/node/instance/node-instance.ts'
 import {
   findService,
   type MachineCall,
+  mayHaveReplicas,
   type PartEvent,
   type Service,
   type ServiceWatcher,
@@ -93,11 +94,6 @@ export function recordReplicas(
 ): ReplicaEvents {
   if (!annotated.nodes.some(({ definition }) => mayHaveReplicas(definition))) return new Map()
   return new ReplicaRecorder(scenario, annotated, options).run()
-}
-
-function mayHaveReplicas(definition: NodeDefinition): boolean {
-  const parts = definition.holding?.kinds ?? []
-  return findService(definition) !== undefined || parts.some((it) => mayHaveReplicas(it.definition))
 }
 
 class ReplicaRecorder implements Interceptor, ServiceWatcher {

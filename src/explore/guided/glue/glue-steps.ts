@@ -5,9 +5,12 @@
 import { countBy, groupBy, sortBy, sumBy } from '../../../simulator/data/collections.ts'
 import { isRecord } from '../../../simulator/data/kind.ts'
 import type { AnyMessage } from '../../../simulator/node/context.ts'
+import type { NodeDefinition } from '../../../simulator/node/definition.ts'
+import { mayHaveReplicas } from '../../../simulator/node/service.ts'
 import { isSuite } from '../../../simulator/simulation/scenario/rough-runs.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
 import type { SentMessage } from '../../../simulator/simulation/transport/pinned-network.ts'
+import type { AllowedFaults } from '../allowed-faults.ts'
 
 /** The steps in which one kind of server sends one kind of message. */
 export interface StepKind {
@@ -22,8 +25,11 @@ export interface StepKind {
 export interface GlueTraffic {
   readonly nodeKind: string
   readonly messages: readonly SentMessage[]
-  /** Whether the groups send so much more that few faults after a step would hit this kind. */
-  readonly isDiluted: boolean
+  /**
+   * Beside a shipped log, the bugs are in the glue however busy it is. Beside other groups, only
+   * diluted glue is worth the runs that it takes from them.
+   */
+  readonly needsAim: boolean
 }
 
 /** Glue is diluted if the groups send at least this many times as many messages. */
@@ -35,38 +41,58 @@ const nestingMax = 4
 const word = /^[A-Za-z][A-Za-z_.:-]+$/
 
 /**
- * Whether the servers are handlers or generators of several kinds, and the user has written one.
+ * Whether the system has handlers or generators of several kinds, and the user has written one.
  * Real code has systematic runs instead, and a suite has too few guided runs to spare.
  */
-export function mayHaveGlue(scenario: Scenario): boolean {
-  const definitions = Object.values(scenario.nodes).map(({ definition }) => definition)
-  const servers = definitions.filter(({ client }) => !client)
+export function mayHaveGlue(scenario: Scenario, allowedFaults: AllowedFaults): boolean {
+  const definitions = [...findSystemNodes(scenario, allowedFaults).values()]
   return (
-    new Set(servers.map(({ kind }) => kind)).size > 1 &&
-    servers.some(({ isUserKind }) => isUserKind) &&
-    !definitions.some(({ isReal }) => isReal) &&
+    new Set(definitions.map(({ kind }) => kind)).size > 1 &&
+    definitions.some(({ isUserKind }) => isUserKind) &&
+    !Object.values(scenario.nodes).some(({ definition }) => definition.isReal) &&
     !isSuite(scenario)
   )
 }
 
 /**
- * A kind of server is a group if most of its messages go to its own kind, and glue otherwise. A
- * system without a group has no glue either. The kind with the fewest messages comes first.
+ * A kind of node is a group if it has replicas of a shipped log, or if most of its messages go to
+ * its own kind. Any other is glue, provided that there is a group. The kind with the fewest messages
+ * comes first.
  */
-export function findGlue({ nodes }: Scenario, sent: readonly SentMessage[]): GlueTraffic[] {
-  const getKind = (id: string) => nodes[id]!.definition.kind
-  const ofServers = sent.filter(({ from, to }) => from !== to && !nodes[from]!.definition.client)
-  const kinds = [...groupBy(ofServers, ({ from }) => getKind(from))].map(([nodeKind, messages]) => {
+export function findGlue(
+  scenario: Scenario,
+  allowedFaults: AllowedFaults,
+  sent: readonly SentMessage[],
+): GlueTraffic[] {
+  const system = findSystemNodes(scenario, allowedFaults)
+  const getKind = (id: string) => scenario.nodes[id]!.definition.kind
+  const ofSystem = sent.filter(({ from, to }) => from !== to && system.has(from))
+  const kinds = [...groupBy(ofSystem, ({ from }) => getKind(from))].map(([nodeKind, messages]) => {
+    const isLog = mayHaveReplicas(system.get(messages[0]!.from)!)
     const internal = messages.filter(({ to }) => getKind(to) === nodeKind)
-    return { nodeKind, messages, isGroup: 2 * internal.length > messages.length }
+    return { nodeKind, messages, isLog, isGroup: isLog || 2 * internal.length > messages.length }
   })
+  const hasLog = kinds.some(({ isLog }) => isLog)
   const groupMessages = sumBy(kinds, ({ isGroup, messages }) => (isGroup ? messages.length : 0))
   const glue = kinds.filter(({ isGroup }) => !isGroup && groupMessages > 0)
   return sortBy(glue, ({ messages }) => messages.length).map(({ nodeKind, messages }) => ({
     nodeKind,
     messages,
-    isDiluted: groupMessages >= dilutionMin * messages.length,
+    needsAim: hasLog || groupMessages >= dilutionMin * messages.length,
   }))
+}
+
+/** The servers, and the user's clients that may crash, such as one that drives a transaction. */
+function findSystemNodes(
+  { nodes }: Scenario,
+  allowedFaults: AllowedFaults,
+): Map<string, NodeDefinition> {
+  const mayCrash = allowedFaults.listTargets('crash')
+  return new Map(
+    Object.entries(nodes)
+      .map(([id, { definition }]) => [id, definition] as const)
+      .filter(([id, { client, isUserKind }]) => !client || (isUserKind && mayCrash.includes(id))),
+  )
 }
 
 /** Lists the kinds of step of one kind of glue node, in the order in which they first occur. */

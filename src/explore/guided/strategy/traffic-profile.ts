@@ -78,11 +78,13 @@ export function profileTraffic(
     settlesEarly: lastSentAt < (horizon === undefined ? options.until / 8 : horizon / 2),
     broadcasts: [...observer.broadcasts],
     announcements: observer.listAnnouncements(),
-    glueSteps: mayHaveGlue(scenario) ? profileGlue(scenario, allowedFaults, options) : [],
+    glueSteps: mayHaveGlue(scenario, allowedFaults)
+      ? profileGlue(scenario, allowedFaults, options)
+      : [],
   }
 }
 
-/** Counts the steps of diluted glue in several runs, as a mean for one. */
+/** Counts the steps of the glue in several runs, as a mean for one. */
 function profileGlue(
   scenario: Scenario,
   allowedFaults: AllowedFaults,
@@ -99,8 +101,8 @@ function profileGlue(
   const mayCrash = new Set(
     allowedFaults.listTargets('crash').map((id) => scenario.nodes[id]!.definition.kind),
   )
-  return findGlue(scenario, sent)
-    .filter(({ nodeKind, isDiluted }) => isDiluted && mayCrash.has(nodeKind))
+  return findGlue(scenario, allowedFaults, sent)
+    .filter(({ nodeKind, needsAim }) => needsAim && mayCrash.has(nodeKind))
     .flatMap(listStepKinds)
     .map((step) => ({ ...step, count: Math.ceil(step.count / glueProfileRuns) }))
 }

@@ -1,4 +1,4 @@
-import { crashes, ms, partitions, type Scenario, simulate } from 'lightcone'
+import { crashes, logClient, ms, partitions, type Scenario, simulate } from 'lightcone'
 import { expect, it } from 'vitest'
 import isr from '../../../../bench/search-targets/tuned/isr.js'
 import kafka from '../../../../scenarios/kafka/a-consumer-delivers-at-least-once.ts'
@@ -16,6 +16,7 @@ import {
   profileTraffic,
 } from '../../../../src/explore/guided/strategy/traffic-profile.ts'
 import { createMovedCounter } from './moved-counter.ts'
+import { createJobQueue } from './polling-workers.ts'
 
 const timing = { every: ms(200), downFor: [ms(1), ms(50)] }
 
@@ -36,19 +37,20 @@ it.each([
 
 it('takes the kinds of server that talk mostly to other kinds for glue, if there is a group', () => {
   const subject = createMovedCounter({ faults: [] })
+  const allowed = new AllowedFaults(subject)
   const { sent } = simulate(subject, { seed: 1, recordSent: true })
-  expect(findGlue(subject, sent)).toMatchObject([{ nodeKind: 'mover', isDiluted: true }])
+  expect(findGlue(subject, allowed, sent)).toMatchObject([{ nodeKind: 'mover', needsAim: true }])
   const withHeartbeats = (count: number) =>
     sent.filter(({ message, nth }) => message.type !== 'heartbeat' || nth <= count)
-  expect(findGlue(subject, withHeartbeats(8))).toMatchObject([
-    { nodeKind: 'mover', isDiluted: false },
+  expect(findGlue(subject, allowed, withHeartbeats(8))).toMatchObject([
+    { nodeKind: 'mover', needsAim: false },
   ])
-  expect(findGlue(subject, withHeartbeats(0))).toEqual([])
+  expect(findGlue(subject, allowed, withHeartbeats(0))).toEqual([])
 })
 
 it('looks for glue only if the user has written a kind of server', () => {
-  expect(mayHaveGlue(kafka)).toBe(true)
-  expect(mayHaveGlue(leases)).toBe(false)
+  expect(mayHaveGlue(kafka, new AllowedFaults(kafka))).toBe(true)
+  expect(mayHaveGlue(leases, new AllowedFaults(leases))).toBe(false)
 })
 
 it('profiles the steps of the glue that may crash', () => {
@@ -65,8 +67,29 @@ it('profiles the steps of the glue that may crash', () => {
 })
 
 it('leaves glue that sends a quarter of all messages to the other strategies', () => {
-  expect(mayHaveGlue(isr)).toBe(true)
+  expect(mayHaveGlue(isr, new AllowedFaults(isr))).toBe(true)
   expect(profile({ ...isr, until: isr.healAt ?? isr.until }).glueSteps).toEqual([])
+})
+
+it.each([
+  ['polls a log, and reports each poll elsewhere', {}],
+  ['polls a log of one replica', { replicas: 1 }],
+  ['is a client that may crash', { client: true, crashing: ['worker'] }],
+])('aims at a worker that %s', { tags: 'slow' }, (_name, options) => {
+  expect(profile(createJobQueue(options)).glueSteps).toContainEqual(
+    expect.objectContaining({ nodeKind: 'worker', messageName: 'command finish' }),
+  )
+})
+
+it('takes no client for glue that cannot crash, or that is shipped', () => {
+  const spared = createJobQueue({ client: true, crashing: ['n1'] })
+  const nodes = { ...spared.nodes, worker: logClient({ servers: ['n1'] }) }
+  const shipped = { ...createJobQueue({ crashing: ['worker'] }), nodes }
+  for (const subject of [spared, shipped]) {
+    const { sent } = simulate({ ...subject, faults: [] }, { seed: 1, recordSent: true })
+    expect(sent.map(({ from }) => from)).toContain('worker')
+    expect(findGlue(subject, new AllowedFaults(subject), sent)).toEqual([])
+  }
 })
 
 it('profiles several workloads', () => {
