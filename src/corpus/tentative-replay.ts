@@ -11,11 +11,11 @@ import { faultLabel } from '../simulator/faults/label.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { SharingError } from '../simulator/simulation/isolation/object-contents.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
-import { restoreDrawnPlan } from '../simulator/simulation/scenario/plan.ts'
+import { type Plan, restoreDrawnPlan } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
-import type { SimulationOptions } from '../simulator/simulation/simulation.ts'
+import type { Run, SimulationOptions } from '../simulator/simulation/simulation.ts'
 import { type CheckedFailure, isStillFailing } from './checked-failure.ts'
-import { checkSavedFailure } from './replay-saved.ts'
+import { checkSavedFailure, hasFittingPlan } from './replay-saved.ts'
 
 /**
  * Returns `null` unless the failure recurs, and is one of this scenario: its run is the saved one, or
@@ -41,15 +41,42 @@ export function checkTentatively(
     if (!isStillFailing(checked.result)) return null
     if (outcome === 'reproduced') return checked
     // Every scenario has `no-crash`, and the operations of another may make correct code throw.
-    const isSameFailure =
-      failure.property === noCrash.name
-        ? digestMessage(getOwnMessage(run.violations[0]!)) === failure.messageDigest
-        : hasName
+    const isSameFailure = failure.property === noCrash.name ? hasMessage(run, failure) : hasName
     return isPossible && (isSameFailure || couldGenerate(scenario, failure)) ? checked : null
   } catch (error) {
     if (error instanceof UsageError && !(error instanceof SharingError)) return null
     throw error
   }
+}
+
+/**
+ * The same for an inline test. Tests often share a body and differ only in their options, so even the
+ * saved run counts only if these allow its faults and operations.
+ */
+export function checkTentativelyInTest(
+  scenario: Scenario,
+  failure: FailureRecord,
+  search: RegressionSearch,
+  executeTest: (plan: Plan) => Run,
+): CheckedFailure | null {
+  try {
+    if (!hasFittingPlan(scenario, failure) || !couldGenerate(scenario, failure)) return null
+    const checked = checkSavedFailure(scenario, failure, search, { executeTest })
+    const { outcome, run } = checked.result
+    if (outcome !== 'drifted') return outcome === 'reproduced' ? checked : null
+    const isSameFailure =
+      failure.property === noCrash.name
+        ? hasMessage(run, failure)
+        : run.violations.some(({ property }) => property === failure.property)
+    return isSameFailure ? checked : null
+  } catch (error) {
+    if (error instanceof UsageError) return null
+    throw error
+  }
+}
+
+function hasMessage({ violations }: Run, { messageDigest }: FailureRecord): boolean {
+  return digestMessage(getOwnMessage(violations[0]!)) === messageDigest
 }
 
 function allowsFaultKinds(scenario: Scenario, { plan }: FailureRecord): boolean {

@@ -55,8 +55,9 @@ import { printOutput } from './report/failure-report.ts'
 import { TestProgress } from './report/test-progress.ts'
 import type { OutputLine } from './run/run-state.ts'
 import type { FailureFiles } from './saved/failure-files.ts'
+import { listOrphansForTest } from './saved/orphaned-failures.ts'
 import { formatSeedLiteral } from './saved/replay-advice.ts'
-import { replaySavedFailures } from './saved/saved-failures.ts'
+import { type ReplayContext, replayOrphans, replaySavedFailures } from './saved/saved-failures.ts'
 import { CampaignForecast } from './scheduling/campaign-forecast.ts'
 import { CampaignLimits } from './scheduling/campaign-limits.ts'
 import type { PausingSequence } from './scheduling/time-slices.ts'
@@ -399,23 +400,25 @@ export class InlineCampaign {
     const saved = selected ? [selected] : this.files.readSaved()
     // A token from a log becomes a file, which can be committed with the fix.
     const isSaved = !this.files.ownsRequest || selected?.path !== undefined
-    const replays = replaySavedFailures(saved, {
+    const context: ReplayContext = {
       inline: this.inline,
       seedCount: this.limits.seedCount,
       diagnostics: this.diagnostics.found,
       isNamed: selected !== null,
       executeTest: (plan, record = false) => this.execute({ plan, record }),
-    })
-    for (const { run, origin, isShrunk, region } of replays) {
-      // A report may have advised a budget for a smaller counterexample.
-      const keepsPlan = isShrunk && (selected !== null || this.options.budget === undefined)
-      withRegion(region, () => this.failures.requirePass(run, origin, { isSaved, keepsPlan }))
-      if (selected) {
-        this.givenPlan = run.plan
-        this.givenRegion = region
-      }
-      yield
     }
+    const orphans = selected ? [] : listOrphansForTest(this.files)
+    for (const replays of [replaySavedFailures(saved, context), replayOrphans(orphans, context)])
+      for (const { run, origin, isShrunk, region } of replays) {
+        // A report may have advised a budget for a smaller counterexample.
+        const keepsPlan = isShrunk && (selected !== null || this.options.budget === undefined)
+        withRegion(region, () => this.failures.requirePass(run, origin, { isSaved, keepsPlan }))
+        if (selected) {
+          this.givenPlan = run.plan
+          this.givenRegion = region
+        }
+        yield
+      }
   }
 
   /** The `seed` of an error is the label of the guided, systematic or race runs, if they found it. */

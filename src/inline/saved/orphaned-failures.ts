@@ -10,9 +10,11 @@ import { readCorpus, type SavedFailure } from '../../corpus/corpus.ts'
 import { defaultCorpusName, parseTestFileName } from '../../corpus/inline-failure.ts'
 import { formatPath, getNameWithin, projectFolder } from '../../corpus/project.ts'
 import { quoteShellArgument, toOperand } from '../../corpus/shell-command.ts'
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { editDistance } from '../../simulator/kernel/nearest.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
+import { findCurrentTest } from '../../testing/current-test.ts'
 import { type DeclaredTest, formatCallTitle } from '../jest/jest-state.ts'
 import { type FailureFiles, formatFolderName } from './failure-files.ts'
 import { listSubfolders, ProjectFiles } from './project-files.ts'
@@ -29,9 +31,51 @@ export interface FinishedFile {
   readonly tests: readonly DeclaredTest[] | null
 }
 
+interface UnusedFolder {
+  readonly folder: string
+  /** Whether its test file has been renamed, moved or deleted. Otherwise that is the given file. */
+  readonly isFileGone: boolean
+}
+
+/** By the run of a test file. */
+const projects = new WeakMap<object, ProjectFiles>()
+
 export function findOrphanedFailures(file: FinishedFile): Diagnostic[] {
+  const listProject = () => new ProjectFiles(projectFolder())
+  return ignoreFileErrors(() =>
+    listUnusedFolders(file, listProject).flatMap(({ folder, isFileGone }) => {
+      const { saved } = readCorpus(formatPath(folder))
+      const isOrphaned =
+        saved.length > 0 && (isFileGone || !mayHaveOwner(file, basename(folder), saved))
+      return isOrphaned ? describeOrphans(file, folder, saved, isFileGone) : []
+    }),
+  )
+}
+
+/** For a test that is running: the failures that it may have saved under a former name or path. */
+export function listOrphansForTest(call: FailureFiles): SavedFailure[] {
+  const { testFile: path } = call
+  const current = findCurrentTest()
+  const listProject = () =>
+    getOrCreate(projects, current?.fileRun ?? process, () => new ProjectFiles(projectFolder()))
+  const isTitleGone = (folder: string, title: string | undefined) =>
+    current !== undefined &&
+    title !== undefined &&
+    formatFolderName(title) === basename(folder) &&
+    // A test's further calls are numbered.
+    ![title, title.replace(/ \(\d+\)$/, '')].some((it) => current.titles.includes(it))
+  return ignoreFileErrors(() =>
+    listUnusedFolders({ path, calls: [call] }, listProject).flatMap(({ folder, isFileGone }) =>
+      readCorpus(formatPath(folder)).saved.filter(
+        ({ failure }) => isFileGone || isTitleGone(folder, failure.testTitle),
+      ),
+    ),
+  )
+}
+
+function ignoreFileErrors<Item>(list: () => Item[]): Item[] {
   try {
-    return searchCorpora(file)
+    return list()
   } catch (error) {
     // An unreadable file or a deleted working directory must not fail tests that have passed.
     if ((error as NodeJS.ErrnoException).syscall === undefined) throw error
@@ -39,12 +83,15 @@ export function findOrphanedFailures(file: FinishedFile): Diagnostic[] {
   }
 }
 
-function searchCorpora(file: FinishedFile): Diagnostic[] {
+function listUnusedFolders(
+  file: Omit<FinishedFile, 'tests'>,
+  listProject: () => ProjectFiles,
+): UnusedFolder[] {
   const usedCorpora = file.calls.flatMap(({ workingDirectory, corpus }) =>
     corpus === null ? [] : resolve(workingDirectory, corpus),
   )
   if (usedCorpora.length === 0) return []
-  const project = new ProjectFiles(projectFolder())
+  const project = listProject()
   const ownDefault = join(dirname(file.path), defaultCorpusName)
   const ownFolders = new Set(
     file.calls.map(({ workingDirectory, folder }) => folder && resolve(workingDirectory, folder)),
@@ -67,7 +114,7 @@ function searchCorpora(file: FinishedFile): Diagnostic[] {
     return isRelated && !hasNamesake() ? 'gone' : 'other'
   }
 
-  const notes: Diagnostic[] = []
+  const unused: UnusedFolder[] = []
   for (const corpus of new Set([
     ownDefault,
     ...usedCorpora,
@@ -78,12 +125,9 @@ function searchCorpora(file: FinishedFile): Diagnostic[] {
         const folder = join(corpus, fileName, title)
         if (ownFolders.has(folder) || parseTestFileName(`${fileName}/${title}`) === null) continue
         const owner = classify(corpus, fileName, title)
-        if (owner === 'other') continue
-        const { saved } = readCorpus(formatPath(folder))
-        if (saved.length > 0 && (owner === 'gone' || !mayHaveOwner(file, title, saved)))
-          notes.push(describeOrphans(file, folder, saved, owner === 'gone'))
+        if (owner !== 'other') unused.push({ folder, isFileGone: owner === 'gone' })
       }
-  return notes
+  return unused
 }
 
 /** For a folder that none of the file's calls has used. */

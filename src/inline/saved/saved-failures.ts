@@ -1,3 +1,4 @@
+import type { SavedFailure } from '../../corpus/corpus.ts'
 import { appendHostDifferences } from '../../corpus/host.ts'
 import {
   describePassingReplay,
@@ -9,6 +10,7 @@ import { describeRegionDoubt } from '../../corpus/region/test-replay.ts'
 import { checkSavedFailure } from '../../corpus/replay-saved.ts'
 import { describeSkippedFault } from '../../corpus/skipped-fault.ts'
 import { describeStaleFailure } from '../../corpus/stale-failure.ts'
+import { checkTentativelyInTest } from '../../corpus/tentative-replay.ts'
 import { RegressionSearch } from '../../explore/regression/regression-search.ts'
 import { type FailureRecord, isShrunkPlan } from '../../explore/replay/failure-record.ts'
 import type { DiagnosticSet } from '../../simulator/kernel/diagnostics.ts'
@@ -22,7 +24,7 @@ import { testNodeName } from '../run/test-run.ts'
 
 const skippedOperationsAdvice = 'It passes without those steps. If that is intended, delete it.'
 
-interface ReplayContext {
+export interface ReplayContext {
   readonly inline: InlineScenario
   /** Sets the budget of the search near each failure. */
   readonly seedCount: number
@@ -94,6 +96,29 @@ export function* replaySavedFailures(
       named.path === undefined ? 'The given token fails.' : `The ${name} still fails.`,
       note,
       outdated,
+    ]
+      .filter(Boolean)
+      .join(' ')
+    yield { run: result.run, origin, isShrunk: isShrunkPlan(failure, result.run.plan), region }
+  }
+}
+
+/** Yields the runs of those failures that no test owns, and that recur in this one. */
+export function* replayOrphans(
+  orphans: readonly SavedFailure[],
+  { inline: { scenario, workload }, seedCount, executeTest }: ReplayContext,
+): Generator<ReplayedFailure> {
+  if (orphans.length === 0) return
+  const search = new RegressionSearch(scenario, { failureCount: orphans.length, seeds: seedCount })
+  for (const { path, failure } of orphans) {
+    const plans = [failure.plan, failure.original ?? failure.plan]
+    if (plans.some((plan) => describeLostOperation(plan, workload))) continue
+    const checked = checkTentativelyInTest(scenario, failure, search, executeTest)
+    if (checked === null) continue
+    const { result, note, region } = checked
+    const origin = [
+      `The saved failure ${path}, whose test has been renamed, moved or deleted, fails in this test.`,
+      note,
     ]
       .filter(Boolean)
       .join(' ')

@@ -158,3 +158,74 @@ describe('the saved failure of an inline test', { tags: 'slow' }, () => {
     expect(status).toBe(1)
   })
 })
+
+describe('an unfixed failure that its test has left behind', { tags: 'slow' }, () => {
+  const header = `import assert from 'node:assert'
+    import { createServer } from 'node:http'
+    import fc from 'fast-check'
+    import { serviceFaults } from 'lightcone'
+    import { simulated } from 'lightcone/inline'
+    import { describe, test } from 'vitest'
+    const options = { seeds: 5, budget: 20 }
+    const count = (min, { delay = 1, message = 'large' } = {}) => () => {
+      const operations = fc.array(fc.integer({ min, max: min + 9 }), { minLength: 1, maxLength: 2 })
+      return simulated({ ...options, operations }, async (sim) => {
+        await sim.sleep(delay)
+        assert(sim.operations[0] < 100, message)
+      })
+    }
+    const call = (...faults) => () =>
+      simulated({ ...options, faults }, async (sim) => {
+        sim.node('store', () => void createServer((_, response) => response.end()).listen(80))
+        const isServed = await fetch('http://store/').then(({ ok }) => ok, () => false)
+        assert(isServed, 'not served')
+      })\n`
+  const large = "test('old', count(100))"
+  const faulty = "test('old', call(serviceFaults()))"
+  const recurring: Record<string, Edit> = {
+    renamed: { to: "test('new', count(100))" },
+    edited: { to: "test('new', count(100, { delay: 2 }))" },
+    nested: { to: `describe('a', () => ${large})` },
+    moved: { newPath: 'elsewhere/moved' },
+    faults: { from: faulty, to: "test('new', call(serviceFaults()))" },
+  }
+  const foreign: Record<string, Edit> = {
+    'other-operations': { to: "test('new', count(0))" },
+    'other-faults': { from: faulty, to: "test('new', call())" },
+  }
+  const failingAnyway: Record<string, Edit> = {
+    'other-error': { to: "test('new', count(100, { delay: 2, message: 'other' }))" },
+    'still-owned': { to: "test.skip('old'); test('new', count(100))" },
+  }
+  const edits = { ...recurring, ...foreign, ...failingAnyway }
+  const getPath = (name: string) => edits[name]!.newPath ?? `${name}/${name}`
+  let edited: Record<string, FileResult>
+
+  beforeAll(() => {
+    const project = new VitestProject()
+    project.link('node_modules/fast-check', 'node_modules/fast-check')
+    for (const [name, { from = large }] of Object.entries(edits))
+      project.write(`${name}/${name}.test.mjs`, header + from)
+    const found = project.runTests().files
+    for (const [name, { from = large, to = from }] of Object.entries(edits)) {
+      expect(found[`${name}/${name}`]!.errors).toContain('Saved as')
+      rmSync(join(project.folder, name, `${name}.test.mjs`))
+      project.write(`${getPath(name)}.test.mjs`, header + to)
+    }
+    edited = project.runTests().files
+    return () => project.remove()
+  })
+
+  it.each(Object.keys(recurring))('fails its successor: %s', (name) => {
+    expect(edited[getPath(name)]!.errors).toMatch(/saved failure \S+\.json, whose test has been/)
+  })
+
+  it.each(Object.keys(foreign))('fails no test that rules out its run: %s', (name) => {
+    const notes = expect.stringContaining('[orphaned-failure:')
+    expect(edited[getPath(name)]).toEqual({ errors: '', notes })
+  })
+
+  it.each(Object.keys(failingAnyway))('is not taken for another failure: %s', (name) => {
+    expect(edited[getPath(name)]!.errors).toContain('Saved as')
+  })
+})
