@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import type { Redis } from 'ioredis'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { readHostSettings } from '../../src/corpus/host.ts'
 import { mergeRanges } from '../../src/runner/campaign/generations.ts'
 import { readCampaignLog } from '../../src/runner/campaign-log/log-file.ts'
 import { JobStream, listOpenRuns } from '../../src/runner/distributed/job-stream.ts'
@@ -144,7 +145,8 @@ describe('a queue', { timeout: 900_000 }, () => {
       code: 130,
       out: expect.stringContaining('stopped'),
     })
-    const [replay] = /replay corpus\/\S+/.exec(run.err)!
+    const [replay, path] = /replay (corpus\/\S+)/.exec(run.err)!
+    expect(JSON.parse(String(command.read(path!))).host).toEqual(readHostSettings())
     expect(await cli(replay)).toMatchObject({
       code: 1,
       out: expect.stringContaining('few starts is violated'),

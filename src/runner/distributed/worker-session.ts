@@ -165,7 +165,8 @@ async function shrinkFailure(
   { failure, budget, stall, nodes }: ShrinkRequest,
   kill: AbortSignal,
 ): Promise<ShrinkResult> {
-  const { engine, scenario, property } = failure
+  const { engine, scenario, host, property } = failure
+  const source = { engine, scenario, ...(host && { host }) }
   const task = {
     file,
     seed: null,
@@ -181,7 +182,7 @@ async function shrinkFailure(
       runInWorker<ExplainTask, ShrinkProgress, Explanation>('explain-worker', each, options),
     )
     return {
-      failure: createRecordFromExplanation(explanation, { engine, scenario }),
+      failure: createRecordFromExplanation(explanation, source),
       text: commandFilter.hide(explanationText(explanation, { full: false })),
     }
   } catch (error) {
