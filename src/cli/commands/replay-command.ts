@@ -4,11 +4,7 @@ import { formatCommand } from '../../corpus/shell-command.ts'
 import { listRunDiagnostics } from '../../explore/batch-diagnostics.ts'
 import { OutputTail, quote } from '../../explore/output/printed-lines.ts'
 import { parseBreakpoint } from '../../explore/replay/breakpoint.ts'
-import {
-  type FailureRecord,
-  isShrunkPlan,
-  parseFailure,
-} from '../../explore/replay/failure-record.ts'
+import { type FailureRecord, isShrunkPlan } from '../../explore/replay/failure-record.ts'
 import { decideRun, type Verdict } from '../../explore/verdict.ts'
 import { muteBreakpoints } from '../../runner/debugger/muting.ts'
 import { formatExportMessage } from '../../runner/reports/run-export.ts'
@@ -177,11 +173,7 @@ async function replay(
       verdict: run.verdict === 'passed' && verdict !== 'passed' ? 'undecided' : run.verdict,
     } as const
     await writeReplayReport(
-      {
-        ...target,
-        failure:
-          run.failureJson === null ? null : parseFailure(run.failureJson, 'the failure', Buffer),
-      },
+      { ...target, failure: run.failure },
       shown,
       hasOtherEnd ? { until: run.endedAt } : {},
       report,

@@ -7,7 +7,7 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { loadScenario } from '../loader/scenario-loader.ts'
-import { type Packed, pack, unpack } from './thread-message.ts'
+import { type Packed, packForMainThread, unpack } from './thread-message.ts'
 import { failOnUnhandledRejection } from './unhandled-rejections.ts'
 import { connectWatchdog } from './watchdog.ts'
 import {
@@ -61,12 +61,12 @@ export function defineWorker<Task, Result>(
   return async ({ task, vitals, port, hasFallback, region }) => {
     beginTask(vitals)
     watchMainThreadCalls(hasFallback ? (reason) => requireMainThread(port, reason) : null)
-    const postMessage = (progress: unknown) => port.postMessage(pack(progress))
+    const postMessage = (progress: unknown) => port.postMessage(packForMainThread(progress))
     const fullTask = { ...unpack(task), vitals, port: { postMessage } }
     const { credentials } = commandFilter
     try {
       const run = () => withRegionAsync(region, () => work(fullTask))
-      return { result: pack(await failOnUnhandledRejection(run)), credentials }
+      return { result: packForMainThread(await failOnUnhandledRejection(run)), credentials }
     } catch (error) {
       if (error instanceof UsageError) return { usageError: error.message, credentials }
       throw error

@@ -1,4 +1,3 @@
-import { formatFailureJson } from '../../corpus/failure-json.ts'
 import { requireKnownRegion } from '../../corpus/region/region.ts'
 import { commandFilter } from '../../credentials/credential-filter.ts'
 import { formatScript } from '../../explore/explain/script.ts'
@@ -46,11 +45,8 @@ export interface ReplayTask extends RunReference {
 
 /** The result of a replay, apart from its transcript. */
 export interface ReplayResult extends RunSummary {
-  /**
-   * The saved failure, as it is adapted to the scenario. It is text, because the main thread never
-   * receives a message that is nested too deeply for its stack.
-   */
-  readonly failureJson: string | null
+  /** The saved failure, as it is adapted to the scenario. */
+  readonly failure: FailureRecord | null
   /** How the run differs from the saved one, if that can be determined. */
   readonly drift: string | null
   /** The run's faults and operations, one per line. */
@@ -127,7 +123,7 @@ async function replayRun(scenario: Scenario, task: ReplayTask & ThreadTask): Pro
   const drift = failure ? classifyReplay(failure, run, until !== null).drift : null
   return {
     ...toRunSummary(run),
-    failureJson: adapted && formatFailureJson(adapted),
+    failure: adapted,
     nodes,
     drift: drift?.sentence ?? null,
     causes: task.transcript
