@@ -132,10 +132,18 @@ export function parseUrlState(hash: string): UrlState {
   }
 }
 
+/** Whether a fragment has a change that is damaged or nested too deeply, and so names no run. */
+export function hasInvalidChange(hash: string): boolean {
+  const changes = new URLSearchParams(hash.replace(/^#/, '')).getAll('change').map(parseFields)
+  return changes.some((change) => change.type !== 'shrunk' && !isChange(change))
+}
+
 function parseFields(text: string): Fields {
   try {
     checkStoredDepth(text, 'the link')
     const value = deserialize(text)
+    // The page writes each change back into the URL, for which the stack must suffice.
+    serialize(value)
     return isObject(value) ? (value as Fields) : {}
   } catch {
     return {}

@@ -5,6 +5,7 @@ import { type Change, selectBasePlan } from './model/what-if/changes.ts'
 import { speeds } from './playback.ts'
 import {
   formatUrlState,
+  hasInvalidChange,
   isSameLocation,
   parseUrlState,
   type StoredChange,
@@ -145,6 +146,11 @@ export function syncUrl(viewer: Viewer): () => void {
 
   function applyFragment(hash: string): void {
     if (hash === '') return
+    if (hasInvalidChange(hash)) {
+      const text = 'The link is not opened: one of its changes is damaged or nested too deeply.'
+      viewer.notice.value = { text }
+      return
+    }
     batch(() => applyUrlState(viewer, parseUrlState(hash === summaryFragment ? opening : hash)))
   }
 }

@@ -195,6 +195,14 @@ test('a link of 0.10.0 opens its branch', async () => {
   await page.close()
 })
 
+test('a link with a damaged change is refused as a whole', async () => {
+  const hash = '#run=branch&change={"type":"without","fault":0}&change={"type":"wi'
+  const { page } = await open(restarts, hash)
+  await page.getByText('The link is not opened').waitFor()
+  expect(await page.locator('.run-switch label', { hasText: 'branch' }).count()).toBe(0)
+  await page.close()
+})
+
 test('the page of a saved failure that is fixed has the verdict of its command', async () => {
   const source = createBank('network: { loss: percent(50) }')
   command.write('fixed.ts', source)

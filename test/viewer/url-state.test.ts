@@ -3,6 +3,7 @@ import { expect, it } from 'vitest'
 import type { Change } from '../../src/viewer/model/what-if/changes.ts'
 import {
   formatUrlState,
+  hasInvalidChange,
   isSameLocation,
   parseUrlState,
   type UrlState,
@@ -104,10 +105,14 @@ it('reads the shrunk run and a removed fault from a link of 0.10.0', () => {
   expect(parseUrlState(hash)).toMatchObject({ isShrunk: true, changes, run: 'branch' })
 })
 
-it('ignores a change that is nested too deeply', () => {
-  const extra = '['.repeat(20_000) + ']'.repeat(20_000)
-  const hash = `#change={"type":"without","fault":0,"extra":${extra}}`
-  expect(parseUrlState(hash).changes).toHaveLength(0)
+it.each([
+  [100, false],
+  [9_000, true],
+  [20_000, true],
+])('whether a change with %i levels is invalid: %s', (depth, isInvalid) => {
+  const extra = '['.repeat(depth) + ']'.repeat(depth)
+  const hash = `#change={"type":"shrunk"}&change={"type":"without","fault":0,"extra":${extra}}`
+  expect(hasInvalidChange(hash)).toBe(isInvalid)
 })
 
 it('ignores invalid parameters', () => {
