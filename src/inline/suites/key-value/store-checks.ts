@@ -179,11 +179,10 @@ export class StoreChecks {
     await client.waitUntil(() => reads.every(hasEnded), timeout)
   }
 
-  /** In a run without faults or changes of membership: no write hangs that has taken effect. */
+  /** Without faults, no write hangs that has taken effect. Starting a new server is a fault. */
   async requireSettledWrites(): Promise<void> {
     const { client, settings } = this
-    const applies = () =>
-      client.members.changes.length === 0 && mustRequestsSettle(settings.tolerates)
+    const applies = () => mustRequestsSettle(settings.tolerates)
     const finding = applies() && (await findHangingWrite(client, settings.timeout, this.deadline))
     if (finding && applies()) throw this.createError(finding)
   }

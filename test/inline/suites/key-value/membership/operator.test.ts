@@ -162,6 +162,24 @@ describe('a list of steps, as shrinking may leave it,', () => {
     expect(listChanged(run)).toEqual(['n4', 'n1'])
   })
 
+  it('lets a write hang only if the members change', { tags: 'slow' }, async () => {
+    const { put, get } = createLoggedStore().adapter
+    const hang = async (node, key, value) => {
+      await put(node, key, value)
+      if (value === 'v1') await new Promise(() => {})
+    }
+    const write = { type: 'write', to: 'leader', key: 'fresh' }
+    // Only a second read shows that the write has taken effect.
+    const refuseFirst = (node, key) => {
+      const isFirst = node.load(key) === undefined
+      node.save(key, true)
+      return isFirst ? refuse() : get(node, key)
+    }
+    const members = { put: hang, get: refuseFirst }
+    await logSteps([write, start, request], undefined, members)
+    await expect(logSteps([write], undefined, members)).rejects.toThrow('requests settle')
+  })
+
   describe('keeps the faults between two changes', () => {
     const cut = { type: 'partition', from: ['second'], to: ['leader'] }
     const next = { ...leave('first'), keepsFaults: true }
