@@ -217,6 +217,11 @@ export class InlineCampaign {
     } finally {
       jobs?.stop()
     }
+    const { closingSeed } = this.inline
+    if (closingSeed !== undefined && !this.hasSkippedCleanup) {
+      const run = this.execute({ plan: planOf(scenario, closingSeed), record: true })
+      this.check(run, describeSeed(run))
+    }
     if (campaign.tally.failed > 0) return
     campaign.noteOmissions(schedule)
     this.requireMeaningfulPass(campaign.batch)

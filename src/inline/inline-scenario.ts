@@ -83,6 +83,8 @@ export interface SuiteHooks
   readonly rough?: RoughSettings
   /** The seed of a run before all others, so that its usage errors do not depend on their order. */
   readonly preflightSeed?: string
+  /** The seed of a run after all others, which a search has however few its seeds. */
+  readonly closingSeed?: string
   /** Whether the body's plain requests may bypass Node's `fetch`. */
   readonly allowsPlainFetch?: boolean
   /** Lists the declared nodes that are absent until the body adds them. */
@@ -117,6 +119,7 @@ export class InlineScenario {
   readonly workload: GeneratedWorkload | undefined
   /** See `SuiteHooks`. */
   readonly preflightSeed: string | undefined
+  readonly closingSeed: string | undefined
   readonly explainSkippedOperations: SuiteHooks['explainSkippedOperations']
   readonly plainFetch: PlainFetchCheck | null
   /** The run that started last. */
@@ -154,6 +157,7 @@ export class InlineScenario {
     const {
       rough,
       preflightSeed,
+      closingSeed,
       allowsPlainFetch,
       explainSkippedOperations,
       listLaterNodes: _,
@@ -161,6 +165,7 @@ export class InlineScenario {
     } = test.hooks ?? {}
     this.explainSkippedOperations = explainSkippedOperations
     this.preflightSeed = preflightSeed
+    this.closingSeed = closingSeed
     this.plainFetch = allowsPlainFetch ? new PlainFetchCheck(test.discoveries) : null
     const declared = this.defineScenario(rough)
     this.scenario = this.addWorkload(test.hooks ? { ...declared, ...fields } : declared)

@@ -65,6 +65,9 @@ type Operation = { readonly after: Micros; readonly at: string } & (
 /** How often each replica is read while faults last. */
 const pollCount = 40
 
+/** The seed of a further run, because requests must settle only without faults, which few seeds draw. */
+const noFaultsSeed = 'no-faults'
+
 /**
  * Tests a replicated key-value store, as async code or as a program. The suite finds the leader,
  * injects faults, and checks all results against the adapter's `consistency`. By default it runs 50
@@ -214,7 +217,11 @@ export function checkConformance(
         until: 2 * (settledAt + 3 * variant.deadline + 4 * pollInterval),
       }
     },
-    problem === 'replicated-log' ? { rough } : {},
+    {
+      ...(problem === 'replicated-log' && { rough }),
+      ...(faults.includes('none') && !tolerates.hangingRequests && { closingSeed: noFaultsSeed }),
+      fixParameters: (seed) => (seed === noFaultsSeed ? { faults: 'none' } : {}),
+    },
   )
 }
 

@@ -43,6 +43,12 @@ describe.each(['sync', 'replicated-log', 'consensus'])('in %s', { tags: 'slow' }
 
   it('a submit that has taken effect must settle', () => check(hanging, { fails }))
 
+  it('a search has a run without faults, even if no seed draws one', async () => {
+    const search = { seed: undefined, seeds: 1, swarm: { outage: [1] }, fails }
+    const { failingRuns } = await check(hanging, search)
+    expect(failingRuns.map(({ plan }) => plan.seed)).toEqual(['no-faults'])
+  })
+
   it('it may take until the deadline', async () => {
     const slow = createList(problem, () => sleep(20_000))
     await check(slow, { deadline: seconds(21) })
@@ -64,6 +70,7 @@ describe.each(['sync', 'replicated-log', 'consensus'])('in %s', { tags: 'slow' }
     ['that is tolerated', { tolerates: { hangingRequests: true } }],
     ['the run has a fault', { swarm: { faults: ['pauses'], outage: [1] } }],
     ['the network loses messages', { network: { loss: percent(2) } }],
+    ['the network corrupts messages', { network: { corruption: percent(2) } }],
     ['the network repeats messages', { network: { duplication: percent(2) } }],
   ])('it may hang if %s', (_, options) => check(hanging, options))
 })
