@@ -126,9 +126,8 @@ describe('a saved failure whose plan passes', () => {
     )
     const corpus = createFolder()
     saveFailure(corpus, failure)
-    expect(() => findFailingSavedFailure(edited, { name: 'account', paths: [] }, corpus)).toThrow(
-      '[stale-failure:once-',
-    )
+    const location = { name: 'account', paths: [], declared: edited }
+    expect(() => findFailingSavedFailure(edited, location, corpus)).toThrow('[stale-failure:once-')
   })
 
   it('without a schedule is stale only if its run changes before the last fault', () => {
