@@ -9,8 +9,6 @@ import { type Change, type ChangeCall, isComplete } from './members.ts'
 
 const earlyReturnAdvice =
   'addServer must not return before the new server can take requests, nor removeServer before the old one can be switched off without loss.'
-const overlapAdvice =
-  'Two changes overlap in this run. If the store leaves it to its operator to make one at a time, set tolerates: { overlappingChanges: false }.'
 
 /** For example: addServer(n1, "n4"). */
 export function formatChangeCall({ method, name }: Change, server: string): string {
@@ -35,12 +33,13 @@ export function describeChanges(changes: readonly Change[]): string[] {
   return lines.length > 0 ? ['The changes of membership:', ...lines] : []
 }
 
+/**
+ * It never suggests `overlappingChanges: false`. A run cannot tell a store that expects one change at
+ * a time from one that mishandles a revoked change, and the switch would hide that bug.
+ */
 export function listChangeAdvice(changes: readonly Change[]): string[] {
   const hasReturned = changes.some(({ calls }) => findReturn(calls) !== undefined)
-  return [
-    ...(hasReturned ? [earlyReturnAdvice] : []),
-    ...(changes.some(({ overlaps }) => overlaps) ? [overlapAdvice] : []),
-  ]
+  return hasReturned ? [earlyReturnAdvice] : []
 }
 
 export function describeUnfinishedChange(change: Change, deadline: Micros): string {
@@ -75,7 +74,9 @@ function describeCalls(change: Change): string {
   const sentence = `${formatChangeCall(change, first.server)} is called, and ${describeOutcome(first)}.`
   if (repetitions.length === 0) return sentence
   const subject =
-    first.returnedAt !== undefined && !first.isConclusive ? 'Because of an overlap, it' : 'It'
+    first.returnedAt !== undefined && !first.isConclusive
+      ? 'Because another change may undo it, it'
+      : 'It'
   const count = repetitions.length === 1 ? 'once' : `${repetitions.length} times`
   const describeRepetition = (call: ChangeCall) =>
     `${formatChangeCall(change, call.server)} at ${formatRoundedTime(call.invokedAt)} ${describeOutcome(call)}`
@@ -86,8 +87,9 @@ function describeCalls(change: Change): string {
   return `${sentence} ${subject} is repeated ${count}: ${outcomes.join(', and ')}.`
 }
 
-function describeOutcome({ returnedAt, error }: ChangeCall): string {
-  if (error !== undefined) return `fails with ${error}`
+function describeOutcome({ returnedAt, failedAt, error }: ChangeCall): string {
+  if (error !== undefined)
+    return `fails${failedAt === undefined ? '' : ` at ${formatRoundedTime(failedAt)}`} with ${error}`
   return returnedAt === undefined
     ? 'has not returned'
     : `returns at ${formatRoundedTime(returnedAt)}`

@@ -13,6 +13,7 @@ export interface ChangeCall {
   /** Whether its return completes the change. */
   isConclusive: boolean
   returnedAt?: Micros
+  failedAt?: Micros
   /** Why its outcome stays open, once it has failed. */
   error?: string
 }

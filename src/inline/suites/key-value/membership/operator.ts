@@ -180,6 +180,7 @@ export class Operator {
     change.calls.push(call)
     this.recentCalls.push(call)
     if (await outcome) members.noteReturn(change, call, client.now)
+    else call.failedAt = client.now
     client.notify()
     return call
   }

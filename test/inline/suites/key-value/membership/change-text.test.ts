@@ -48,7 +48,7 @@ describe('a report', { tags: 'slow' }, () => {
       "The changes of membership:
         At 324 ms, n4 starts.
         At 354 ms, addServer(n1, "n4") is called, and returns at 354 ms.
-        At 513 ms, removeServer(n3, "n1") is called, and fails with "not now". It is repeated 28 times: removeServer(n3, "n1") at 2.05 s returns at 2.05 s.
+        At 513 ms, removeServer(n3, "n1") is called, and fails at 513 ms with "not now". It is repeated 28 times: removeServer(n3, "n1") at 2.05 s returns at 2.05 s.
         At 2.35 s, n1 is switched off.
         At 2.504 s, n5 starts.
         At 2.534 s, addServer(n3, "n5") is called, and returns at 2.539 s.
@@ -66,12 +66,20 @@ describe('a report', { tags: 'slow' }, () => {
     expect(error.message).not.toMatch(/\bn[56]\b/)
   })
 
-  it('names the switch only if changes overlap', async () => {
-    const store = createLosingStore('addServer', 'n5')
-    expect(await readOpening(store, 'overlapping-changes')).toMatch(
-      /Because of an overlap, it is repeated once.*overlappingChanges: false/s,
-    )
-    expect(await readOpening(store, 'replace-all')).not.toContain('overlap')
+  it('says why a call that has returned is repeated, and advises no switch', async () => {
+    const opening = await readOpening(createLosingStore('addServer', 'n5'), 'overlapping-changes')
+    expect(opening).toContain('Because another change may undo it, it is repeated once')
+    expect(opening).not.toContain('overlap')
+  })
+
+  it('says when a call has failed, and claims no overlap with a later one', async () => {
+    const refuseLate = ({ method }) =>
+      method === 'removeServer' && new Promise((resolve) => setTimeout(resolve, 20)).then(refuse)
+    const store = createLosingStore('addServer', 'n5', refuseLate)
+    const opening = await readOpening(store, 'revoked-change')
+    const [, calledAt, failedAt] = /At (\d+) ms, removeServer.*? fails at (\d+) ms/.exec(opening)!
+    expect(Number(failedAt) - Number(calledAt)).toBe(20)
+    expect(opening).not.toContain('overlap')
   })
 
   it("of a server's own error has the changes too", async () => {
