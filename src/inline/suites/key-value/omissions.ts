@@ -19,6 +19,8 @@ interface EndedRun {
 interface Kind {
   /** The switch in `tolerates` that can turn it off. */
   readonly option?: keyof Tolerance
+  /** Whether it applies only to programs, because a class cannot write files. */
+  readonly needsFiles?: true
   hasHappened(run: EndedRun): boolean
 }
 
@@ -68,9 +70,13 @@ const kinds: Readonly<Record<string, Kind>> = {
     hasHappened: (run) => listRestarts(run).some(({ type }) => type === 'crash'),
   },
   'stops between file changes': {
+    needsFiles: true,
     hasHappened: ({ interruptions: { tried } }) => tried.has('kill') || tried.has('crash'),
   },
-  'torn writes': { hasHappened: ({ interruptions }) => interruptions.tried.has('tear') },
+  'torn writes': {
+    needsFiles: true,
+    hasHappened: ({ interruptions }) => interruptions.tried.has('tear'),
+  },
   'servers that stay down': {
     option: 'permanent',
     hasHappened: (run) => listStops(run).some(({ isFinal }) => isFinal),
@@ -99,7 +105,6 @@ const changeKinds: Readonly<Record<string, Kind>> = {
   },
 }
 
-const neverTried = ['disk errors', 'other cluster sizes (servers)']
 const neverChanged = ['fewer members than at the start', 'requests to removed servers']
 
 const peerMessagesLabel = 'messages between servers'
@@ -138,12 +143,18 @@ export function countChanges(tried: ReadonlySet<string>): { completed: number; o
 /** Names what no run has had, with the option that has turned it off. */
 export function listOmissions(tried: ReadonlySet<string>, { adapter, tolerates }: Suite): string[] {
   const canChange = adapter.addServer !== undefined
+  const hasFiles = adapter.program !== undefined
   const isOff = (option: keyof Tolerance) =>
     option === 'permanent' ? !tolerates.permanent?.includes('crash') : tolerates[option] === false
   const omitted = Object.entries({ ...kinds, ...(canChange && changeKinds) })
-    .filter(([name]) => !tried.has(toLabel(name)))
+    .filter(([name, { needsFiles }]) => (hasFiles || !needsFiles) && !tried.has(toLabel(name)))
     .map(([name, { option }]) => (option && isOff(option) ? `${name} (tolerates.${option})` : name))
-  return [...omitted, ...neverTried, ...(canChange ? neverChanged : ['membership changes'])]
+  return [
+    ...omitted,
+    ...(hasFiles ? ['disk errors'] : []),
+    'other cluster sizes (servers)',
+    ...(canChange ? neverChanged : ['membership changes']),
+  ]
 }
 
 /** Some profiles have the name of a kind. */

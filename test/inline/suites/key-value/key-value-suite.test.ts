@@ -133,7 +133,7 @@ describe('a pass', () => {
       return describePass(runs, runs.tried, suite, ['contention', 'restarts']).split('\n').slice(1)
     }
     expect(await describeRuns('contention')).toEqual([
-      'Not tried: crashes, crashes of a majority, power loss, stops between file changes, torn writes, servers that stay down (tolerates.permanent), partitions, lost messages, duplicate messages, late messages, pauses (tolerates.pauses), clock drift, clock jumps, deletions, disk errors, other cluster sizes (servers) and membership changes.',
+      'Not tried: crashes, crashes of a majority, power loss, servers that stay down (tolerates.permanent), partitions, lost messages, duplicate messages, late messages, pauses (tolerates.pauses), clock drift, clock jumps, deletions, other cluster sizes (servers) and membership changes.',
       'No run was spent on: restarts.',
     ])
     expect((await describeRuns('restarts'))[0]).toMatch(/^Not tried: power loss, .* cas, /)

@@ -109,12 +109,21 @@ async function isListed(item: string, [adapter, faults, tolerates = {}]: Test): 
 
 describe('"Not tried"', () => {
   it('has these items, and some that no run has', () => {
-    expect(listItems(new Set(), changing)).toEqual([
+    expect(listItems(new Set(), { ...files, addServer() {} })).toEqual([
       ...Object.keys(items),
       'disk errors',
       'other cluster sizes (servers)',
       'fewer members than at the start',
       'requests to removed servers',
+    ])
+  })
+
+  it('has no faults of files for a class, which cannot write any', () => {
+    const ofClass = listItems(new Set(), single)
+    expect(listItems(new Set(), files).filter((item) => !ofClass.includes(item))).toEqual([
+      'stops between file changes',
+      'torn writes',
+      'disk errors',
     ])
   })
 
