@@ -44,11 +44,18 @@ export class OuterProperty {
   inputCount = 0
   /** The name of the first HTML report, which those of later inputs replace. */
   readonly reportName: string
+  private pageKey: string | undefined
   private isAlwaysVacuous = true
   private commonGaps: readonly Diagnostic[] | undefined
 
   constructor(reportName: string) {
     this.reportName = reportName
+  }
+
+  /** Returns the key of the first failure, so that shrinking leaves one page, not one per input. */
+  sharePageKey(key: string): string {
+    this.pageKey ??= key
+    return this.pageKey
   }
 
   /** Takes the reasons why the pass of an input means nothing, and returns those that fail it. */

@@ -242,12 +242,13 @@ function createError(
     describeFailingFaults(failingTrials ?? [], control.faultLog.entries)
   // A failure that is shrunk once more keeps its first original.
   const record = { ...createRecordFromExplanation(explanation, files.source), ...files.source }
+  const pageKey = `${files.reportKey} ${record.property} ${record.plan.seed} ${record.hash}`
   const page = {
     scenario,
     explanation: { ...explanation, overview: summaryData },
     recording,
     name: outerProperty?.reportName ?? files.name,
-    key: files.reportKey,
+    key: outerProperty?.sharePageKey(pageKey) ?? pageKey,
     userFiles: [files.testFile, ...(stuckAt ? [stuckAt.path] : [])],
     notLive: 'An inline test runs only in its test runner.',
   }

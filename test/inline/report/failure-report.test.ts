@@ -9,6 +9,7 @@ import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { expect, it } from 'vitest'
 import { RunState } from '../../../src/inline/run/run-state.ts'
 import { emptyFolder, inlineProgram, writeTempFile } from '../../programs/inline-programs.ts'
+import { readPage, writePageOfScript } from '../../runner/reports/page-data.ts'
 import { catchFailure, runOnce } from '../run-once.ts'
 
 const outages = partitions({ every: ms(100), lastFor: [ms(30), ms(100)] })
@@ -116,4 +117,18 @@ it("keeps a program's output whole, without its colour codes", { tags: 'slow' },
     }),
   )
   expect(message.replace(/\s+/g, ' ')).toContain('> stderr: the café')
+})
+
+it('each failure of one test has its own page', { tags: 'slow' }, () => {
+  const { out } = writePageOfScript(
+    `import { simulated } from 'lightcone/inline'
+    for (const seed of [1, 1001, 1])
+      await simulated({ title: 'lock', seed, corpus: false, budget: 0 }, () => {
+        throw new Error('from start ' + seed + '.')
+      }).catch(({ message }) => console.log(message))`,
+  )
+  const [first, second, repeated] = out.match(/(?<=Trace viewer: )\S+/g)!
+  expect(JSON.stringify(readPage(first).failure)).toContain('from start 1.')
+  expect(JSON.stringify(readPage(second!).failure)).toContain('from start 1001.')
+  expect(repeated).toBe(first)
 })
