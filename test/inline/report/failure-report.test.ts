@@ -2,7 +2,8 @@
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { crashes, ms, partitions, Simulation, scenario, seconds, uniform } from 'lightcone'
 import { program } from 'lightcone/host'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
@@ -131,4 +132,17 @@ it('each failure of one test has its own page', { tags: 'slow' }, () => {
   expect(JSON.stringify(readPage(first).failure)).toContain('from start 1.')
   expect(JSON.stringify(readPage(second!).failure)).toContain('from start 1001.')
   expect(repeated).toBe(first)
+})
+
+it('the failing inputs of a fast-check property share one page', { tags: 'slow' }, () => {
+  const { out } = writePageOfScript(
+    `import fc from '${pathToFileURL(resolve('node_modules/fast-check/lib/fast-check.js'))}'
+    import { simulated } from 'lightcone/inline'
+    const run = (seed) => simulated({ title: 'lock', seed, budget: 0 }, () => {
+      throw new Error('no lock')
+    }).catch(({ message }) => console.log(message))
+    await fc.assert(fc.asyncProperty(fc.nat(), run), { numRuns: 2, examples: [[1], [2]] })`,
+  )
+  const [first, second] = out.match(/(?<=Trace viewer: )\S+/g)!
+  expect(second).toBe(first)
 })
