@@ -62,19 +62,27 @@ function bindMoves(item: string, next: string[], previous: string[], move: Move)
   ]
 }
 
-/** Moves to the nearest event of a kind. */
+const goToImportantStep: Move = (viewer, direction) => {
+  const { summarySteps, summaryStepAtCursor, cursor } = viewer
+  // An event that is no step lies between two steps.
+  const from =
+    summaryStepAtCursor.value ??
+    summarySteps.findLastIndex(({ event }) => event < cursor.value) + 0.5
+  viewer.selectSummaryStep(findImportantStep(summarySteps, from, direction))
+}
+
+/** Moves to the nearest event of a kind. The summary's run has the same faults on both screens. */
 export const goToStop =
   (stop: StopKind): Move =>
-  (viewer, direction) =>
-    viewer.select(
-      findNextStop(
-        viewer.run.value.timeline,
-        viewer.cursor.value,
-        stop,
-        direction,
-        viewer.display.folded.value,
-      ),
-    )
+  (viewer, direction) => {
+    const { run, cursor, display, hasSummary, showsExplainedRun } = viewer
+    if (stop === 'fault' && hasSummary && showsExplainedRun.value)
+      goToImportantStep(viewer, direction)
+    else
+      viewer.select(
+        findNextStop(run.value.timeline, cursor.value, stop, direction, display.folded.value),
+      )
+  }
 
 const goToFieldChange: Move = (viewer, direction) => {
   const cursor = viewer.cursor.value
@@ -119,11 +127,6 @@ const withCurrentLane =
 const goToSummaryStep: Move = (viewer, direction) =>
   viewer.selectSummaryStep(viewer.selectedSummaryStep.value + direction)
 
-const goToImportantStep: Move = (viewer, direction) =>
-  viewer.selectSummaryStep(
-    findImportantStep(viewer.summarySteps, viewer.selectedSummaryStep.value, direction),
-  )
-
 const summaryBindings: readonly KeyBinding[] = [
   ...bindMoves(
     'step',
@@ -146,7 +149,7 @@ const traceBindings: readonly KeyBinding[] = [
     ['ArrowUp', 'p'],
     goToStop('same node'),
   ),
-  ...bindMoves('fault', ['f'], ['F'], goToStop('fault')),
+  ...bindMoves('fault, named request or marked step', ['f'], ['F'], goToStop('fault')),
   ...bindMoves('violation', ['v'], ['V'], goToStop('violation')),
   ...bindMoves('step to the failure', ['s'], ['S'], goToFailureStep),
   ...bindMoves('change of the followed field', ['x'], ['X'], goToFieldChange),

@@ -7,6 +7,17 @@ export type StopKind = 'event' | 'same node' | 'fault' | 'violation'
 
 const faultKinds: ReadonlySet<EventKind> = new Set(['fault', 'fault-end', 'heal', 'crash'])
 
+/** A crash that a fault injects is no further fault, and neither is a message that a fault stops. */
+function isFault(timeline: Timeline, entry: number): boolean {
+  const kind = timeline.kind(entry)
+  if (kind === 'lost') return (timeline.detail(entry) as { reason: string }).reason === 'loss'
+  const isInjected =
+    entry > 0 &&
+    timeline.kind(entry - 1) === 'fault' &&
+    timeline.times[entry - 1] === timeline.times[entry]
+  return faultKinds.has(kind) && !(kind === 'crash' && isInjected)
+}
+
 /**
  * The index of the nearest matching event in `direction`, or `cursor` if there is none.
  * @param folded Per event, 1 if it is hidden in a collapsed group of messages.
@@ -21,7 +32,7 @@ export function findNextStop(
   const node = timeline.entryNodes[cursor]!
   const isStop = (entry: number): boolean => {
     const kind = timeline.kind(entry)
-    if (stop === 'fault') return faultKinds.has(kind)
+    if (stop === 'fault') return isFault(timeline, entry)
     if (stop === 'violation') return kind === 'violation'
     if (stop === 'same node') return timeline.entryNodes[entry] === node && isNodeEvent(kind)
     // A collapsed group of messages counts as one stop.

@@ -46,6 +46,13 @@ export class RunSelection {
     () =>
       this.otherRun.value && findDivergence(this.run.value.timeline, this.otherRun.value.timeline),
   )
+  /** The time of the divergence: that of the earlier of the two events that differ. */
+  readonly divergedAt = computed(() => {
+    const entry = this.divergence.value
+    if (entry === null) return null
+    const runs = [this.run.value, this.otherRun.value!]
+    return Math.min(...runs.flatMap(({ timeline }) => timeline.times[entry] ?? []))
+  })
   /** Marks the entries of the explanation, if the run that it describes is shown alone. */
   readonly stepEntries = computed(() => {
     const steps = this.origin.told?.steps ?? []

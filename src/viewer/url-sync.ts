@@ -115,9 +115,20 @@ export function syncUrl(viewer: Viewer): () => void {
   /** When the state first differed from the URL; `null` while they match. */
   let leftAt: number | null = null
   let timer = 0
+  let pendingHash = currentHash
+  /** The screen of the current history entry; `null` while an entry is being restored. */
+  let wasSummary: boolean | null = viewer.showsSummary.value
   const dispose = effect(() => {
     const hash = getCurrentFragment(viewer)
+    const isSummary = viewer.showsSummary.value
     clearTimeout(timer)
+    if (wasSummary !== null && isSummary !== wasSummary) {
+      // However briefly a screen was shown, Back returns to its last view.
+      updateUrl(pendingHash)
+      updateUrl(hash, true)
+      wasSummary = isSummary
+    }
+    pendingHash = hash
     if (hash !== currentHash) leftAt ??= performance.now()
     timer = window.setTimeout(() => updateUrl(hash), debounceMs)
   })
@@ -125,7 +136,9 @@ export function syncUrl(viewer: Viewer): () => void {
     currentHash = location.hash
     enteredAt = performance.now()
     leftAt = null
+    wasSummary = null
     applyFragment(currentHash)
+    wasSummary = viewer.showsSummary.value
   }
   addEventListener('hashchange', onHash)
   return () => {
@@ -134,10 +147,10 @@ export function syncUrl(viewer: Viewer): () => void {
     removeEventListener('hashchange', onHash)
   }
 
-  function updateUrl(hash: string): void {
-    const isNewHistoryEntry =
-      leftAt !== null && leftAt - enteredAt >= historyDwellMs && !isSameLocation(currentHash, hash)
-    if (isNewHistoryEntry) history.pushState(null, '', hash)
+  function updateUrl(hash: string, isOtherScreen = false): void {
+    const hasDwelt = leftAt !== null && leftAt - enteredAt >= historyDwellMs
+    if (isOtherScreen || (hasDwelt && !isSameLocation(currentHash, hash)))
+      history.pushState(null, '', hash)
     else if (hash !== currentHash) history.replaceState(null, '', hash)
     if (hash !== currentHash) enteredAt = performance.now()
     currentHash = hash

@@ -85,7 +85,7 @@ async function findHiddenParts(page: Page) {
     ['.summary-steps [aria-current]', '.summary-steps'],
     ['.summary-steps li:has(+ [aria-current])', '.summary-steps'],
     ['.summary-steps :is([aria-current] + li, [aria-current]:last-child)', '.summary-steps'],
-    ['.source mark', '.source pre'],
+    ['.source .located', '.source pre'],
   ]
   const { width, height } = page.viewportSize()!
   const screen = { left: 0, top: 0, right: width, bottom: height }

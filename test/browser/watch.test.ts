@@ -67,12 +67,15 @@ test('a bug is found, logged and fixed in watch mode, with the verdicts of run',
   project.write('bank.ts', fixed.replace('deposit(', 'depsit('))
   const diagnostic = (await expectVerdictOfRun(2)).find((line) => line.includes('depsit'))!
   expect(await bar.innerText()).toContain(diagnostic)
+  expect(await page.locator('.top .verdict').textContent()).toBe('? undecided')
 
   project.write('bank.ts', createBankSource({ statement: 'for (;;);' }))
   await waitFor('rerunning')
   expect(await bar.innerText()).toMatch(/^Rerunning/)
-  project.write('bank.ts', fixed)
+  project.write('bank.ts', createBankSource({ isCorrect: true, statement: "console.log('paid')" }))
   await expectVerdictOfRun(0)
+  expect(await bar.textContent()).toContain('Printed in seed')
+  expect(await bar.innerText()).not.toContain('Printed in seed')
 
   expect((await ui.signal('SIGINT').ended).code).toBe(0)
   await waitFor('disconnected')

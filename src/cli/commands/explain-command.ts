@@ -10,7 +10,7 @@ import { assertionNote } from '../../corpus/replay-saved.ts'
 import { formatCommand } from '../../corpus/shell-command.ts'
 import { describeStaleFailure } from '../../corpus/stale-failure.ts'
 import { formatWithVariables } from '../../corpus/test-command.ts'
-import { isToken } from '../../corpus/token.ts'
+import { encodeToken, isToken } from '../../corpus/token.ts'
 import { encodeTokenWithOriginal, expandToken } from '../../corpus/token-original.ts'
 import { UnshrunkFailure } from '../../corpus/unshrunk-failure.ts'
 import { explanationText } from '../../explore/explain/explanation-text.ts'
@@ -151,7 +151,7 @@ async function explain(
   }
   const origin = createFailureSource(file.name)
   const record = createRecordFromExplanation(explanation, origin)
-  const { plan, property } = record
+  const { property } = record
   const token = encodeTokenWithOriginal(scenario, record, tokenLengthMax)
   const printReplayCommand = (argument = createReplayArgument(token)) => {
     if (step !== undefined) return
@@ -213,13 +213,12 @@ async function explain(
     }
   }
   if (options.report !== undefined) {
-    const task = {
-      file,
-      plan,
-      property,
-      explanation,
-      commands: shrunk ? [formatCommand('replay', token)] : [],
-    }
+    // The page adds the shrunk run, and its command, from the explanation.
+    const plan = explanation.original
+    const formatOriginalCommand = () =>
+      formatCommand('replay', encodeToken(createFailureRecord(scenario, plan, property, origin)))
+    const commands = shrunk ? [formatOriginalCommand()] : []
+    const task = { file, plan, property, explanation, commands }
     console.log(await writeReport(task, options.report, { scenario, stall }))
   }
   if (exportTo !== null) {

@@ -36,6 +36,7 @@ body > #page { flex: 1; height: auto; }
 #watch[data-state=passed] { background: light-dark(#dff3e4, #17382a); }
 #watch:is([data-state=failed], [data-state=error]) { background: light-dark(#fdecea, #3a1f1d); }
 #watch:is([data-state=rerunning], [data-state=disconnected]) ~ * { opacity: 0.5; }
+#watch[data-state=failed] ~ #page:not(:has(.other-future)) .top .verdict.passed { display: none; }
 #watch pre { margin: 4px 0; font: 13px/1.5 ui-monospace, monospace; white-space: pre-wrap; overflow-wrap: anywhere; }
 #watch:has(~ #page) pre { max-height: 25vh; overflow: auto; }
 #watch:has(pre:empty) summary { display: block; pointer-events: none; }

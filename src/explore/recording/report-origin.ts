@@ -55,6 +55,8 @@ export interface ExplainedFailure {
   readonly bugs: readonly (PlantedBugNote & { readonly source: string | null })[]
   /** The code of the steps and the bugs. */
   readonly sources: SourceExcerpts
+  /** For the file of a step, the user's files that it imports. `sources` has their code. */
+  readonly imports?: Readonly<Record<string, readonly string[]>>
 }
 
 /** Provenance data embedded in an HTML report. */

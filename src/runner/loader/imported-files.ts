@@ -9,6 +9,19 @@ import { createCompilerPlugin } from './bundler-plugin.ts'
  * not compile.
  */
 export async function findImportedFiles(path: string): Promise<string[]> {
+  return (await readImportGraph(path)).files
+}
+
+export interface ImportGraph {
+  /** The result of `findImportedFiles`. */
+  readonly files: string[]
+  /** For each of the user's modules, those of them that it imports. Types do not count. */
+  readonly imports: ReadonlyMap<string, readonly string[]>
+}
+
+export async function readImportGraph(path: string): Promise<ImportGraph> {
+  const isUserFile = (file: string) => isAbsolute(file) && !file.includes('node_modules')
+  const imports = new Map<string, readonly string[]>()
   const files = new Set([path])
   const programs = new Set([path])
   const project = findFolderWith('tsconfig.json', path)
@@ -22,6 +35,9 @@ export async function findImportedFiles(path: string): Promise<string[]> {
     load(id: string) {
       files.add(id)
       return null
+    },
+    moduleParsed({ id, importedIds }: { id: string; importedIds: string[] }) {
+      if (isUserFile(id)) imports.set(id, importedIds)
     },
     transform(code: string, id: string) {
       for (const [, file] of code.matchAll(
@@ -38,7 +54,12 @@ export async function findImportedFiles(path: string): Promise<string[]> {
   } catch {
     // Compile errors are reported when the scenario is loaded.
   }
-  return [...files].filter((file) => isAbsolute(file) && !file.includes('node_modules'))
+  for (const [file, imported] of imports)
+    imports.set(
+      file,
+      imported.filter((other) => imports.has(other)),
+    )
+  return { files: [...files].filter(isUserFile), imports }
 }
 
 /** Lists the arguments that look like paths in the code's calls of `external([…])`. */

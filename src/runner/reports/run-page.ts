@@ -5,17 +5,19 @@ import { encodeTokenWithOriginal } from '../../corpus/token-original.ts'
 import { version } from '../../corpus/version.ts'
 import type { Explanation } from '../../explore/explain/explain.ts'
 import { type Recording, recordRun } from '../../explore/recording/recording.ts'
+import type { ExplainedFailure } from '../../explore/recording/report-origin.ts'
 import { createRecordFromExplanation } from '../../explore/replay/create-failure-record.ts'
 import { restrictToProperty } from '../../explore/shrink/trial-runner.ts'
 import { createRunCharts } from '../../simulator/metrics/run-charts.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
-import { findImportedFiles } from '../loader/imported-files.ts'
+import { readImportGraph } from '../loader/imported-files.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { explainWithinBudget } from './budgeted-explanation.ts'
 import { renderReportHtml } from './report-page.ts'
 import { bundleScenario } from './scenario-bundle.ts'
+import { addImportedSources } from './source-excerpts.ts'
 import { toViewerExplanation } from './viewer-explanation.ts'
 
 /** A run to show in the viewer. */
@@ -63,7 +65,7 @@ export async function runAndRenderReport(
       ? explainWithinBudget(scenario, plan, violated, { vitals, isShrunk: task.isShrunk })
       : null)
   const failure =
-    explanation && toViewerExplanation(explanation, recording, await findImportedFiles(file.path))
+    explanation && (await describeFailure(explanation, recording, file, code !== null))
   // A variant is the scenario rebuilt with particular values of its parameters.
   const shrunk = failure?.plan
     ? recordWithCharts(
@@ -87,6 +89,18 @@ export async function runAndRenderReport(
   const explained = explanation && { scenario, explanation }
   const html = renderReportHtml(recording, origin, code, { shrunk, isServed, explained, vitals })
   return { html, problem }
+}
+
+/** An imported file may hold credentials, so only a page that has its code anyway shows it. */
+async function describeFailure(
+  explanation: Explanation,
+  recording: Recording,
+  { path }: ScenarioFile,
+  embedsCode: boolean,
+): Promise<ExplainedFailure> {
+  const { files, imports } = await readImportGraph(path)
+  const failure = toViewerExplanation(explanation, recording, files)
+  return embedsCode ? addImportedSources(failure, imports) : failure
 }
 
 /** Formats the command that replays the shrunk run. It needs no file, so it works for any reader. */

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
 import { isFile } from '../../corpus/project.ts'
-import type { SourceExcerpts } from '../../explore/recording/report-origin.ts'
+import type { ExplainedFailure, SourceExcerpts } from '../../explore/recording/report-origin.ts'
 import { libraryPrefix, splitLocation } from '../../explore/recording/step-locations.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { PlantedBugNote } from '../../simulator/node/variants/originals.ts'
@@ -15,6 +15,8 @@ const libraryContext = { before: 6, after: 30 }
 const userContext = { before: 150, after: 150 }
 /** Longer lines, as in minified code, are cut. */
 const lineLengthMax = 200
+/** An imported file has no location, so it is read from its start. */
+const importedLinesMax = 2_000
 
 /**
  * Reads the code around locations such as `lock.ts:12`. Locations whose file cannot be
@@ -44,11 +46,44 @@ export function readSourceExcerpts(
   return excerpts
 }
 
-function readSource(path: string, userFiles: readonly string[]): string | undefined {
+/**
+ * Adds the user's files that the files of a failure's steps import, directly or not.
+ * @param graph The imports of each of the user's modules, by path.
+ */
+export function addImportedSources(
+  failure: ExplainedFailure,
+  graph: ReadonlyMap<string, readonly string[]>,
+): ExplainedFailure {
+  const sources = { ...failure.sources }
+  const imports: Record<string, string[]> = {}
+  const toName = (path: string) => relative('', path).replaceAll(sep, '/')
+  const allImported = new Set<string>()
+  for (const file of Object.keys(sources)) {
+    const path = findUserFile(file, [...graph.keys()])
+    if (path === undefined) continue
+    const reached = new Set([resolve(path)])
+    for (const each of reached) for (const other of graph.get(each) ?? []) reached.add(other)
+    const imported = [...reached].slice(1).filter((each) => isFile(each))
+    imports[file] = imported.map(toName)
+    for (const each of imported) allImported.add(each)
+  }
+  for (const path of allImported) {
+    const lines = readFileSync(path, 'utf8').split(/\r?\n/, importedLinesMax)
+    const numbered = lines.map((text, index) => [index + 1, text.slice(0, lineLengthMax)])
+    sources[toName(path)] = { ...sources[toName(path)], ...Object.fromEntries(numbered) }
+  }
+  return { ...failure, sources, imports }
+}
+
+function findUserFile(path: string, userFiles: readonly string[]): string | undefined {
   const named = userFiles.filter((file) => file.endsWith(join(sep, path)) && isFile(file))
   // Showing another file of the same name would be worse than showing none.
-  if (named.length > 1) return undefined
-  const file = named[0] ?? path
+  return named.length > 1 ? undefined : (named[0] ?? path)
+}
+
+function readSource(path: string, userFiles: readonly string[]): string | undefined {
+  const file = findUserFile(path, userFiles)
+  if (file === undefined) return undefined
   if (isFile(file)) return readFileSync(file, 'utf8')
   return path.startsWith(libraryPrefix)
     ? readLibrarySource(path.slice(libraryPrefix.length))

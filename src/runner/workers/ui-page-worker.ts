@@ -14,6 +14,8 @@ export interface UiPageTask extends ScenarioTask {
   readonly seed: string
   /** The run's inputs, if they are not the seed's. */
   readonly plan: Plan | undefined
+  /** Whether `run` is undecided, so that a run without a violation has not passed. */
+  readonly isUndecided: boolean
   /** A saved failure that still fails, to show instead. */
   readonly saved: SavedFailure | undefined
 }
@@ -35,9 +37,16 @@ export default defineScenarioWorker<UiPageTask, UiPage>(async (scenario, task) =
     'replay',
     ...(saved ? [saved.path] : [formatScenarioArgument(file), '--seed', seed]),
   )
+  const verdict = task.isUndecided && violated === null ? ('undecided' as const) : undefined
   const { html } = await runAndRenderReport(
     scenario,
-    { file, plan, property: saved ? violated : null, commands: [command] },
+    {
+      file,
+      plan,
+      property: saved ? violated : null,
+      commands: [command],
+      ...(verdict && { verdict }),
+    },
     { vitals, isServed: true },
   )
   return { html, run: saved?.path ?? seed, violated }

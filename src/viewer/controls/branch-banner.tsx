@@ -43,11 +43,9 @@ export function BranchBanner(): JSX.Element | null {
 
 function Difference({ branch }: { branch: ShownRun }) {
   const { runs, colours } = useViewer()
-  const divergence = runs.divergence.value
-  if (divergence === null) return <b>It is the same run, to the last event.</b>
+  const divergedAt = runs.divergedAt.value
+  if (divergedAt === null) return <b>It is the same run, to the last event.</b>
   const withMarks = (run: ShownRun) => ({ run, marks: colours.marks.value.get(run) ?? null })
-  const { times } = branch.timeline
-  const divergedAt = times[Math.min(divergence, times.length - 1)]!
   const [first, ...more] = describeDifference(
     withMarks(branch),
     withMarks(runs.baseline.value),

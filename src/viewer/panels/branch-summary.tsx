@@ -45,7 +45,7 @@ export function BranchSummary(): JSX.Element | null {
 }
 
 function BranchOutcome({ run }: { run: ShownRun }) {
-  const { recording, timeline } = run
+  const { recording } = run
   const viewer = useViewer()
   const divergence = viewer.runs.divergence.value
   return (
@@ -57,7 +57,7 @@ function BranchOutcome({ run }: { run: ShownRun }) {
           <>
             Both runs have the first {formatCount(divergence)} entries in common; they diverge at{' '}
             <Button class="link" onClick={() => viewer.select(divergence)}>
-              {formatTime(timeline.times[Math.min(divergence, timeline.length - 1)]!)}
+              {formatTime(viewer.runs.divergedAt.value!)}
             </Button>
             .
           </>

@@ -95,6 +95,7 @@ async function runAndRender(
     file,
     seed: violation?.seed ?? `${shownSeed ?? parseSeedOptions({ ...options, seeds }).first}`,
     plan: violation?.plan,
+    isUndecided: status.state === 'undecided',
     saved: saved && !violation ? { path: saved.path, failure: readFailure(saved.path) } : undefined,
   }
   const stall = parseTime(options.stall) / 1000
@@ -103,8 +104,9 @@ async function runAndRender(
       stall,
       nodes: Object.keys(scenario.nodes),
     })
-    // The page has the failure, so its text only needs room if it says more.
-    const isOpen = outcome.decision.diagnostics.length > 0 || page.violated === null
+    // The text needs room only for diagnostics, or for a problem that the page does not show.
+    const isOpen =
+      outcome.decision.diagnostics.length > 0 || (code !== exitCodes.ok && page.violated === null)
     return { code, status: { ...status, isOpen }, page }
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
