@@ -5,7 +5,7 @@
 // therefore reported only if no test that was skipped or cut short can own it.
 
 import { existsSync, readFileSync } from 'node:fs'
-import { basename, dirname, join, resolve } from 'node:path'
+import { basename, dirname, extname, join, resolve } from 'node:path'
 import { readCorpus, type SavedFailure } from '../../corpus/corpus.ts'
 import { defaultCorpusName, parseTestFileName } from '../../corpus/inline-failure.ts'
 import { formatPath, getNameWithin, projectFolder } from '../../corpus/project.ts'
@@ -17,7 +17,7 @@ import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { findCurrentTest } from '../../testing/current-test.ts'
 import { type DeclaredTest, formatCallTitle } from '../jest/jest-state.ts'
 import { type FailureFiles, formatFolderName } from './failure-files.ts'
-import { listSubfolders, ProjectFiles } from './project-files.ts'
+import { findPackage, listFiles, listSubfolders, ProjectFiles } from './project-files.ts'
 
 /** A test that has not run is taken to call `simulated` at most this often. */
 const callsPerTestMax = 100
@@ -96,22 +96,26 @@ function listUnusedFolders(
   const ownFolders = new Set(
     file.calls.map(({ workingDirectory, folder }) => folder && resolve(workingDirectory, folder)),
   )
-  const ownTitles = new Set(file.calls.map(({ name }) => basename(name)))
+  const ownPackage = findPackage(file.path)
+  const isInOwnPackage = (path: string) => findPackage(path) === ownPackage
 
   /** Which test file a folder belongs to. One that is unknown counts as another. */
   const classify = (corpus: string, fileName: string, title: string): 'own' | 'gone' | 'other' => {
-    const hasNamesake = () => project.find(fileName).some((path) => path !== file.path)
+    const listNamesakes = () => project.find(fileName).filter((path) => path !== file.path)
     // Tests in any folder may share a corpus that the option `corpus` names.
     if (corpus !== ownDefault && usedCorpora.includes(corpus)) {
       const isKnown = project.isComplete && getNameWithin(projectFolder(), corpus) !== null
-      if (!isKnown || hasNamesake()) return 'other'
+      if (!isKnown || listNamesakes().length > 0) return 'other'
       return fileName === basename(file.path) ? 'own' : 'gone'
     }
     const neighbour = join(dirname(corpus), fileName)
     if (existsSync(neighbour)) return neighbour === file.path ? 'own' : 'other'
-    if (ownTitles.has(title)) return 'gone'
+    if (!isInOwnPackage(corpus)) return 'other'
+    const call = file.calls.find(({ name }) => basename(name) === title)
+    if (call)
+      return corpus !== ownDefault && hasTestBeside(corpus, fileName, call) ? 'other' : 'gone'
     const isRelated = corpus === ownDefault || fileName === basename(file.path)
-    return isRelated && !hasNamesake() ? 'gone' : 'other'
+    return isRelated && !listNamesakes().some(isInOwnPackage) ? 'gone' : 'other'
   }
 
   const unused: UnusedFolder[] = []
@@ -128,6 +132,17 @@ function listUnusedFolders(
         if (owner !== 'other') unused.push({ folder, isFileGone: owner === 'gone' })
       }
   return unused
+}
+
+/** Whether the file was rather renamed within its folder than moved to that of `call`. */
+function hasTestBeside(
+  corpus: string,
+  fileName: string,
+  { testName, title }: FailureFiles,
+): boolean {
+  return listFiles(dirname(corpus)).some(
+    (path) => extname(path) === extname(fileName) && hasStringLiteral(path, testName ?? title),
+  )
 }
 
 /** For a folder that none of the file's calls has used. */

@@ -197,6 +197,8 @@ describe('an unfixed failure that its test has left behind', { tags: 'slow' }, (
     'other-error': { to: "test('new', count(100, { delay: 2, message: 'other' }))" },
     'still-owned': { to: "test.skip('old'); test('new', count(100))" },
   }
+  const twinKinds = ['packages', 'folders']
+  const twin = (name: string) => `test('${name}', count(100))`
   const edits = { ...recurring, ...foreign, ...failingAnyway }
   const getPath = (name: string) => edits[name]!.newPath ?? `${name}/${name}`
   let edited: Record<string, FileResult>
@@ -206,7 +208,15 @@ describe('an unfixed failure that its test has left behind', { tags: 'slow' }, (
     project.link('node_modules/fast-check', 'node_modules/fast-check')
     for (const [name, { from = large }] of Object.entries(edits))
       project.write(`${name}/${name}.test.mjs`, header + from)
+    for (const name of ['a', 'b']) project.write(`packages/${name}/package.json`, '{}')
+    for (const kind of twinKinds) project.write(`${kind}/a/${kind}.test.mjs`, header + twin(kind))
     const found = project.runTests().files
+    for (const kind of twinKinds) {
+      rmSync(join(project.folder, `${kind}/a/${kind}.test.mjs`))
+      // In another package, the failure stays even if its test is renamed too.
+      project.write(`${kind}/a/new.test.mjs`, header + twin(kind.replace('packages', 'new')))
+      project.write(`${kind}/b/${kind}.test.mjs`, header + twin(kind))
+    }
     for (const [name, { from = large, to = from }] of Object.entries(edits)) {
       expect(found[`${name}/${name}`]!.errors).toContain('Saved as')
       rmSync(join(project.folder, name, `${name}.test.mjs`))
@@ -223,6 +233,12 @@ describe('an unfixed failure that its test has left behind', { tags: 'slow' }, (
   it.each(Object.keys(foreign))('fails no test that rules out its run: %s', (name) => {
     const notes = expect.stringContaining('[orphaned-failure:')
     expect(edited[getPath(name)]).toEqual({ errors: '', notes })
+  })
+
+  it.each(twinKinds)('stays with its renamed file, if two %s have the same test', (kind) => {
+    expect(edited[`${kind}/a/new`]!.errors).toContain('whose test has been')
+    expect(edited[`${kind}/b/${kind}`]!.errors).toContain('Saved as')
+    expect(edited[`${kind}/b/${kind}`]!.notes).not.toContain('orphaned-failure')
   })
 
   it.each(Object.keys(failingAnyway))('is not taken for another failure: %s', (name) => {
