@@ -12,9 +12,9 @@ import {
   Simulation,
   type SimulationOptions,
 } from '../../simulator/simulation/simulation.ts'
-import { nameMessage } from '../../simulator/trace/calls/names.ts'
 import type { FailureRecord } from '../replay/failure-record.ts'
 import { restrictToProperty } from '../shrink/trial-runner.ts'
+import { formatMessageKey, MessageNamer } from './message-namer.ts'
 import { DrawNamer, ReorderedRandom } from './named-draws.ts'
 import {
   filterByFault,
@@ -24,10 +24,14 @@ import {
   type NamedSend,
 } from './named-sends.ts'
 import type { RunSource, RunWithSchedule } from './run-source.ts'
-import { type FaultAnchor, type NumbersByName, scheduleEntriesMax } from './schedule.ts'
+import {
+  type FaultAnchor,
+  milestonesMax,
+  type NumbersByName,
+  scheduleEntriesMax,
+} from './schedule.ts'
 import { createSavedSteps } from './step-replay.ts'
 
-const milestonesMax = 16
 const anchorsMax = 64
 
 /** Returns the record with the schedule and the steps of its run. */
@@ -99,10 +103,12 @@ export function recordSchedule(
       else draws.add(namer.nameNextDraw(id), nth)
       return nth
     })
+  const messageNamer = new MessageNamer()
+  simulation.components.calls!.listeners.push(messageNamer)
   const run = simulation.run()
   const { sent = [], calls = [], triggered = [], endedAt } = run
-  for (const { from, to, message, nth } of sent)
-    messages.add(`${from} ${to} ${nameMessage(message)}`, nth)
+  for (const each of sent)
+    messages.add(formatMessageKey(each, messageNamer.takeCall(each)), each.nth)
   const sends = listSends(calls)
   const anchors = plan.faults
     .filter(({ at }) => at > 0 && at <= endedAt)

@@ -110,6 +110,7 @@ export class RegressionSearch {
       const fails = findViolation(run, failure) && isWithinLimits(run, failure, limits)
       return {
         run,
+        pinnedReplies: scheduled.repliesPinnedByType,
         confirmed: fails ? this.confirm(scenario, scheduled.toPlan(run), failure) : null,
       }
     }
@@ -120,10 +121,12 @@ export class RegressionSearch {
       : comparePrefixHashes(scenario, failure, this.watchdog)
     do {
       const isClose = closest.length > 0
-      const { run, confirmed } = tryVariation(closest.shift() ?? variations.drawNext())
+      const { run, pinnedReplies, confirmed } = tryVariation(
+        closest.shift() ?? variations.drawNext(),
+      )
       if (confirmed !== null) return { status: 'recurs', run: confirmed }
       if (isClose && reason !== null && failure.schedule)
-        reason = compareMilestones(failure.schedule.milestones, run)
+        reason = compareMilestones(failure.schedule.milestones, run, pinnedReplies)
     } while (this.cost - startCost < this.getShare(reason === null))
     for (const neighbour of variations.listNeighbours()) {
       const { confirmed } = tryVariation(neighbour)

@@ -17,6 +17,7 @@ import {
   listSends,
   type NamedSend,
 } from './named-sends.ts'
+import { milestonesMax } from './schedule.ts'
 
 /** Not every fault of a long plan matters, so this fraction of the milestones may be missed. */
 const missedFractionMax = 1 / 4
@@ -24,7 +25,15 @@ const missedFractionMax = 1 / 4
 export function compareMilestones(
   milestones: readonly NamedSend[],
   { calls = [] }: Run,
+  pinnedReplies: readonly NamedSend[],
 ): string | null {
+  // Unless they are a sample, the milestones include every pinned reply of the saved run.
+  const isMilestone = ({ from, to, name }: NamedSend) =>
+    milestones.some(
+      (it) => it.from === from && it.to === to && it.name === name && it.phase === 'reply',
+    )
+  const stray = milestones.length < milestonesMax && pinnedReplies.find((it) => !isMilestone(it))
+  if (stray) return `the loss or delay of another message now hits ${describeSend(stray)}`
   const times = new Map(listSends(calls).map((send) => [identifySend(send), send.at]))
   const misses = milestones.flatMap((send, index) => {
     const at = times.get(identifySend(send))

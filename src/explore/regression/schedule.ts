@@ -23,7 +23,7 @@ export interface FaultAnchor {
 
 /** What happened in a failing run, by name. */
 export interface Schedule {
-  /** By sender, receiver and name, the position of each message on its link, from 1. */
+  /** By sender, receiver and name (`MessageNamer`), each message's position on its link, from 1. */
   readonly messages: NumbersByName
   /** By node and timer, each delay that was chosen from a range, in µs. */
   readonly timers: NumbersByName
@@ -40,6 +40,9 @@ export interface Schedule {
 
 /** The most numbers of each kind in a schedule, which keeps its file small. */
 export const scheduleEntriesMax = 4_000
+
+/** A run with more milestones keeps a sample. */
+export const milestonesMax = 16
 
 const time = is.integer({ min: 0 })
 const positions = is.record(is.list(is.size({}, scheduleEntriesMax)))

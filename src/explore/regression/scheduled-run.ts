@@ -29,17 +29,22 @@ import {
   type Pin,
   toPin,
 } from '../../simulator/simulation/transport/pinned-network.ts'
-import { nameMessage } from '../../simulator/trace/calls/names.ts'
 import { getFaultsEnd, indexLinkPins, restrictPin } from '../pins/late-pins.ts'
 import { LinkTable } from '../pins/link-table.ts'
+import { formatMessageKey, MessageNamer, namesRepliesByRequest } from './message-namer.ts'
 import { createDrawQueues, DrawNamer, NumberQueues, ReorderedRandom } from './named-draws.ts'
+import type { NamedSend } from './named-sends.ts'
 import type { Schedule } from './schedule.ts'
 
 /** New messages take the draws from this position of their link on, which no saved one has. */
 const firstUnusedPosition = 1 << 24
 
 export class ScheduledRun {
+  /** The replies that have taken a saved pin by their type alone, and so may be the wrong ones. */
+  readonly repliesPinnedByType: NamedSend[] = []
   private readonly simulation: Simulation
+  private readonly messageNamer = new MessageNamer()
+  private readonly namesReplies: boolean
   /** `null` if the schedule names no messages, which then keep their positions. */
   private readonly positions: NumberQueues | null
   private readonly timerDelays: NumberQueues
@@ -74,7 +79,9 @@ export class ScheduledRun {
         sync: (node, file) => this.savedTimers.sync(node, file),
       },
     })
-    const { nodes } = this.simulation
+    const { nodes, components } = this.simulation
+    components.calls!.listeners.push(this.messageNamer)
+    this.namesReplies = namesRepliesByRequest(schedule)
     this.positions =
       Object.keys(schedule.messages).length > 0 ? new NumberQueues(schedule.messages) : null
     this.timerDelays = new NumberQueues(schedule.timers)
@@ -126,7 +133,9 @@ export class ScheduledRun {
     const { nodes, plan, now, components } = this.simulation
     const { network } = components
     const nth = this.messageCounts.next(from, to)
-    const name = `${nodes[from]} ${nodes[to]} ${nameMessage(message)}`
+    const sending = { from: nodes[from]!, to: nodes[to]!, at: now, message }
+    const answered = this.messageNamer.takeCall(sending)
+    const name = formatMessageKey(sending, this.namesReplies ? answered : undefined)
     const position =
       this.positions === null ? nth : (this.positions.take(name) ?? firstUnusedPosition + nth)
     network.draws.seek(from, to, position)
@@ -134,6 +143,9 @@ export class ScheduledRun {
       formatPinKey({ from: nodes[from], to: nodes[to], nth: position }),
     )
     const pin = saved === undefined ? null : this.restrictToFaults(saved)
+    // A reply that has waited for its link's bandwidth is no milestone.
+    if (pin !== null && !this.namesReplies && answered?.reply?.at === now)
+      this.repliesPinnedByType.push({ ...answered, phase: 'reply', at: now })
     if (!plan.network) return pin
     if (pin !== null) this.pins.push({ ...pin, nth })
     const { latency, keepsLinks } = plan.network

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { crashes, ms, percent, planOf, simulate, uniform } from 'lightcone'
@@ -223,4 +223,35 @@ it('a crash in an inline test follows its call, and the file is never rewritten'
   await expect(runTest({ isFixed: true, write: 'set' }, options)).rejects.toThrow('[stale-failure:')
   expect(listFiles()).toHaveLength(1)
   expect(readFileSync(replay, 'utf8')).toBe(text)
+})
+
+it('a lost reply follows its request, or else the failure is stale', { tags: 'slow' }, async () => {
+  const corpus = createFolder()
+  const runTest = ({ pings = false, isFixed = false }, options = {}) =>
+    simulated({ title: 'pay', corpus, network: { loss: percent(5) }, ...options }, async (sim) => {
+      let payments = 0
+      sim.node('ledger', (node) =>
+        node.onMessage(({ type }) => {
+          if (type === 'pay') payments = isFixed ? 1 : payments + 1
+          return 'ok'
+        }),
+      )
+      const call = (type) => sim.call('ledger', { type }, ms(500)).catch(() => null)
+      if (pings) await call('ping')
+      while (!(await call('pay')));
+      expect(payments).toBe(1)
+    })
+  await catchFailure(runTest({}))
+  const name = readdirSync(corpus, { recursive: true }).find((each) => each.endsWith('.json'))
+  const replay = join(corpus, name)
+  const options = { replay, seeds: 1, diagnostics: { 'stale-failure': 'error' } }
+  await expect(runTest({ pings: true }, options)).rejects.toThrow('still fails')
+  await runTest({ pings: true, isFixed: true }, options)
+
+  // The form of 0.10.0, without the original plan, which might fail by chance.
+  const { original: _, ...saved } = JSON.parse(readFileSync(replay, 'utf8'))
+  writeFileSync(replay, JSON.stringify(saved).replace('test reply to pay', 'test reply'))
+  await expect(runTest({}, options)).rejects.toThrow('still fails')
+  await runTest({ isFixed: true }, options)
+  await expect(runTest({ pings: true }, options)).rejects.toThrow("now hits the reply to 'ping'")
 })
