@@ -108,7 +108,8 @@ function printNotice(text: string): void {
 function printError(text: string): void {
   const message = filter?.hideInReport(text) ?? text
   clearProgressLines()
-  console.error(message)
+  // After `process.exit` in a handler, the run still captures the console.
+  process.stderr.write(`${message}\n`)
   notifyReporters(message)
 }
 
