@@ -38,6 +38,8 @@ export interface SavedOutcome {
   /** The scenario's name. */
   readonly scenario: string
   readonly property: string
+  /** The property that the file names, if another one is violated in its place. */
+  readonly savedProperty?: string
   /**
    * `reproduced`: it fails with the saved trace. `drifted`: it fails with a different trace.
    * `unfit`: its saved inputs no longer match the scenario. `undecided` also covers a
@@ -299,6 +301,7 @@ export function toSavedOutcome(
     path,
     scenario: failure.scenario,
     property,
+    ...(property !== failure.property && { savedProperty: failure.property }),
     outcome,
     message: outcome === 'undecided' ? describeUndecidedReplay(run) : (violation?.message ?? null),
     ...(origin !== undefined && { origin }),

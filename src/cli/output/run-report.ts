@@ -176,10 +176,19 @@ function formatSavedReport(
   ]
 }
 
+/** See `SavedOutcome` for the parameters. */
+export function describeSavedViolation(
+  property: string,
+  savedProperty: string | undefined,
+): string {
+  return `'${property}' ${savedProperty === undefined ? 'still ' : ''}does not hold`
+}
+
 /** `unfit` means that the failure cannot be replayed. */
 function formatUnexpectedOutcome({
   path,
   property,
+  savedProperty,
   outcome,
   message,
   note,
@@ -192,7 +201,7 @@ function formatUnexpectedOutcome({
   if (isExpected)
     return [`${formatMark('failed')} ${path}: '${property}' holds, but is expected to be violated`]
   return [
-    `${formatMark('failed')} ${path}: '${property}' still does not hold`,
+    `${formatMark('failed')} ${path}: ${describeSavedViolation(property, savedProperty)}`,
     ...(message !== null && hasOwnMessage({ property, message })
       ? [getMessage({ property, message }).replace(/^/gm, '  ')]
       : []),

@@ -82,6 +82,13 @@ describe('the corpus', () => {
     expect(again.out).toContain(`"path":"corpus/${short}"`)
     expect(again.err).toContain(`✗ corpus/${short}: 'mutual exclusion' still does not hold`)
 
+    const path = `corpus/${short}`
+    command.write(path, JSON.stringify({ ...JSON.parse(kept), property: 'former name' }))
+    const successor = await command.run(['run', 'lock.ts', '--seeds', '900..900'])
+    expect(successor.out).toContain("'mutual exclusion' does not hold")
+    expect(successor.out + successor.err).not.toContain('still does not hold')
+    command.write(path, kept)
+
     command.write('lock.ts', lock(true))
     const fixed = await command.run(['run', 'lock.ts', '--seeds', '5'])
     expect(fixed.code).toBe(0)

@@ -40,6 +40,7 @@ import { parseReporters, type ReporterOptions, type Reporters } from '../../opti
 import { namesOneSeed } from '../../options/seeds.ts'
 import { console, unfilteredConsole, writeJsonLine } from '../../output/console.ts'
 import {
+  describeSavedViolation,
   formatRunDetails,
   formatRunTotals,
   listTestResults,
@@ -142,8 +143,13 @@ export class RunSession {
       const savedOutcomes = await replaySavedFailures(loaded, saved, stall)
       for (const outcome of savedOutcomes) this.printJsonLine({ type: 'saved', ...outcome })
       replayed.push(...savedOutcomes)
-      for (const { scenario, path, property } of savedOutcomes.filter(isUnexpectedFailure))
-        this.progress.announce(scenario, `✗ ${path}: '${property}' still does not hold`)
+      for (const { scenario, path, property, savedProperty } of savedOutcomes.filter(
+        isUnexpectedFailure,
+      ))
+        this.progress.announce(
+          scenario,
+          `✗ ${path}: ${describeSavedViolation(property, savedProperty)}`,
+        )
     }
   }
 
