@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { join, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
+import { readCorpus } from '../../src/corpus/corpus.ts'
 import { builtPackage } from '../cli/built-package.ts'
 import { writeProject } from '../programs/inline-programs.ts'
 import { runSlowTest, slowWork } from './slow-event.ts'
@@ -50,6 +51,32 @@ await simulated({ title: 'Spins', seed: 7, corpus: false }, async (sim) => {
     notice('worker.js:2'),
     notice('async.mjs:3'),
   ])
+})
+
+test('a failure is saved and announced before shrinking makes a handler loop', {
+  tags: 'slow',
+}, async () => {
+  const folder = writeProject({
+    'test.mjs': `import { always, defineNode, ms, scenario } from '${entries}/../lightcone.js'
+import { check } from '${entries}/../testing/fast-check.js'
+const server = defineNode('server', {
+  initial: () => ({ isReady: false, isDone: false }),
+  on: {
+    setup(state) { state.isReady = true },
+    work(state) { if (!state.isReady) ${loop}; state.isDone = true },
+  },
+})
+const client = defineNode('client', {
+  initial: () => ({}),
+  boot(_, ctx) { ctx.send('server', { type: 'setup' }); ctx.after(ms(500), 'work') },
+  timeout: { work: (_, ctx) => ctx.send('server', { type: 'work' }) },
+})
+const holds = [always('idle', server, ([{ isDone }]) => !isDone)]
+const nodes = { client: client(), server: server() }
+check(scenario({ title: 'Spins', nodes, until: ms(900), holds }), { save: true, file: 'spins' })`,
+  })
+  expect(await readNotice(folder, 'test.mjs')).toMatch(/idle is violated.*stored in corpus/s)
+  expect(readCorpus(join(folder, 'corpus')).saved).toHaveLength(1)
 })
 
 test('a stall in a regular expression is reported without running one', {

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { readCorpus } from '../../../src/corpus/corpus.ts'
 import { replaySaved } from '../../../src/corpus/replay-saved.ts'
 import { crashes, ms, scenario, withParameters } from '../../../src/engine.ts'
@@ -12,6 +12,16 @@ const saving = { seed: 1, save: true, file: 'deposits' }
 const sizes = fc.integer({ min: 2, max: 5 })
 const sized = (constraints?) =>
   sizes.chain((size) => plans(withParameters(deposits, { size }), constraints))
+
+/** Calls of `check` are numbered within a run of their file, and a saved plan names that number. */
+function startNextRunOfFile(): void {
+  const { current } = Reflect.get(globalThis, '__vitest_worker__')
+  const { file } = current
+  current.file = Object.create(file)
+  onTestFinished(() => {
+    current.file = file
+  })
+}
 
 it('generated values shrink together with the faults', { tags: 'slow' }, () => {
   const { corpus, readPlans } = createCorpus()
@@ -37,6 +47,7 @@ it.each([
       })
     expect(run(operations.client)).toThrow('Saved as')
     expect(run(operations.client)).toThrow(/saved before, as \S+\n/)
+    startNextRunOfFile()
     expect(run(fc.array(fc.nat(99)))).toThrow(/client no longer generates .* delete \S+json/)
   },
 )
@@ -86,6 +97,7 @@ it('the failure of an assert function is saved, and only a test decides it', {
   expect(() => check(unchecked, { ...options, plan: plans(unchecked, { operations }) })).toThrow(
     'Saved as',
   )
+  startNextRunOfFile()
   expect(() => check(unchecked, options)).toThrow('saved before')
   check(unchecked, { ...options, runs: 1, assert: () => true })
   expect(readCorpus(corpus).saved.map((saved) => replaySaved(unchecked, saved))).toMatchObject([
