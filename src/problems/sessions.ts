@@ -3,7 +3,7 @@
 import { className } from '../simulator/data/kind.ts'
 import { serialize } from '../simulator/data/serialize.ts'
 import { emitFailureHint } from '../simulator/kernel/diagnostics.ts'
-import { type Service, serviceWatcher } from '../simulator/node/service.ts'
+import { type MachineCall, type Service, serviceWatcher } from '../simulator/node/service.ts'
 import * as is from '../simulator/options/checks.ts'
 import type { StateMachine } from './state-machine.ts'
 
@@ -98,21 +98,32 @@ export function applyOnce(
   if (entry.sequence > session.sequence) {
     session.sequence = entry.sequence
     session.output = applyCommand(replica, machine, index, entry)
-  }
+  } else
+    serviceWatcher?.callMachine(
+      { ...describeCall(replica, index, entry), isDuplicate: true },
+      () => session.output,
+    )
   return { type: 'result', output: session.output }
 }
 
 function applyCommand(
-  { machine: state }: Replica,
+  replica: Replica,
   machine: StateMachine,
   index: number,
   entry: Extract<LoggedCommand, { type: 'command' }>,
 ): unknown {
-  if (serviceWatcher === null) return machine.apply(state, entry.command)
-  const { type, session, sequence, command } = entry
+  if (serviceWatcher === null) return machine.apply(replica.machine, entry.command)
+  const call = describeCall(replica, index, entry)
+  return serviceWatcher.callMachine(call, () => machine.apply(replica.machine, entry.command))
+}
+
+function describeCall(
+  { machine: state }: Replica,
+  index: number,
+  { type, session, sequence, command }: Extract<LoggedCommand, { type: 'command' }>,
+): MachineCall {
   const request = { type, session, sequence, command }
-  const call = { index, request, state, input: command }
-  return serviceWatcher.callMachine(call, () => machine.apply(state, command))
+  return { index, request, state, input: command }
 }
 
 /** Returns the output of a read-only command. */

@@ -64,6 +64,8 @@ export interface Effects {
   readonly workLost: WorkItem[]
   /** The message that a delivery leaves in a generator's mailbox, or those that a crash discards. */
   readonly unread: Pick<Send, 'from' | 'message'>[]
+  /** Set if a generator discards the reply to a call that it made before it restarted. */
+  isStaleReply?: true
   /** For a timeout: the call that set the timer. */
   timerFired?: TimerSetting | undefined
 }
@@ -79,6 +81,8 @@ export class EffectRecorder {
   private readonly pendingTimers = new Map<string, ReadonlyMap<string, Micros>>()
   /** Each node's generator after its latest event. A crash replaces it. */
   private readonly generators = new Map<string, NodeInstance['generator']>()
+  /** The incarnation that made each call, by its node and id. */
+  private readonly callers = new Map<string, number>()
   /** The timer delays that the plan fixes. */
   private readonly pinnedTimers: PinnedTimers
 
@@ -130,6 +134,7 @@ export class EffectRecorder {
     }
     this.getEffects(send.step).sends.push(send)
     appendTo(this.sends, message, send)
+    if (call > 0) this.callers.set(`${sender.id} ${call}`, sender.incarnation)
     return send
   }
 
@@ -179,11 +184,17 @@ export class EffectRecorder {
   }
 
   /** Call it after each event of a node. */
-  recordMailbox({ id, generator }: NodeInstance, { index, kind, detail }: TraceEvent): void {
+  recordMailbox(
+    { id, generator, incarnation }: NodeInstance,
+    { index, kind, peer, detail }: TraceEvent,
+  ): void {
     const mailbox = this.generators.get(id)?.unread ?? []
     const { unread } = this.getEffects(index)
     if (kind === 'crash') for (const each of mailbox) unread.push(each)
     if (kind === 'deliver' && mailbox.at(-1)?.message === detail) unread.push(mailbox.at(-1)!)
+    const call = kind === 'deliver' && generator ? (this.findSend(detail, peer, id)?.call ?? 0) : 0
+    if (call < 0 && (this.callers.get(`${id} ${-call}`) ?? incarnation) < incarnation)
+      this.getEffects(index).isStaleReply = true
     this.generators.set(id, kind === 'crash' ? null : generator)
   }
 

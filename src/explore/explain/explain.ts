@@ -229,12 +229,14 @@ function createExplanation(
   const commands = annotated.commandLogs.map((log) => listCommands(log, selection, analysis.calls))
   const specs = [...nodes.map((id) => variant.nodes[id]!), ...Object.values(variant.versions)]
   const plantedBugs = listPlantedBugs(specs, selectedRules)
+  // The heartbeats and polls of a service are no symptoms.
+  const outcome = (findings.isLiveness && analysis.userView) || analysis
   const explanation: Explanation = {
     violation,
     overview,
     summary: [
       describeExpectation(checked, violation),
-      describeOutcome(violation, graph, findings, historyEvidence, annotated.nodes),
+      describeOutcome(violation, outcome.graph, outcome.findings, historyEvidence, annotated.nodes),
       facts.neededFaults,
     ],
     evidence: [

@@ -5,6 +5,7 @@
 import { findFailingNodes } from '../../simulator/checkers/failing-nodes.ts'
 import { watchClocks } from '../../simulator/checkers/guards/clock-reads.ts'
 import { overrideFields } from '../../simulator/checkers/guards/node-view-fields.ts'
+import { listOriginals } from '../../simulator/checkers/parts/part-properties.ts'
 import {
   MemoryMonitor,
   type Monitor,
@@ -38,6 +39,13 @@ export interface PropertyReads {
   readonly events: readonly number[]
   /** For liveness: the nodes that miss the goal, if their peers meet it. */
   readonly stuckNodes: readonly string[]
+  /**
+   * For a property of `committedState`: what its predicate read, of groups and of nodes. The other
+   * fields then describe the replicas from which the groups' states were taken.
+   */
+  readonly derived?: PropertyReads
+  /** In `derived`: the last state of each group, by the name that `last` uses. */
+  readonly groups?: ReadonlyMap<string, unknown>
 }
 
 /** The options of both reruns. */
@@ -96,12 +104,27 @@ const predicateReadsMax = 10_000
 /** Takes the place of a node's id for the reads of a memory. */
 const memoryId = ''
 
+/** A property of derived kinds has read their states, and not those of the nodes behind them. */
+export function unbindDerived(property: Property): Property {
+  const [original, ...others] = listOriginals(property)
+  return original!.derivedKinds && others.length === 0 ? original! : property
+}
+
 /** @param scenario The scenario, restricted to the violated property. */
 export function findPropertyReads(
   scenario: Scenario,
   run: Run,
   options: ReadOptions,
 ): PropertyReads {
+  const reads = trackProperty(scenario, run, options)
+  const [property] = scenario.holds
+  const original = property && unbindDerived(property)
+  if (original === undefined || original === property) return reads
+  const derived = trackProperty({ ...scenario, holds: [original] }, run, options)
+  return derived.groups ? { ...reads, derived } : reads
+}
+
+function trackProperty(scenario: Scenario, run: Run, options: ReadOptions): PropertyReads {
   const none = { last: new Map(), ever: new Map(), events: [], stuckNodes: [] }
   const [property] = scenario.holds
   if (property === undefined || property.type === 'history') return none
@@ -114,11 +137,26 @@ export function findPropertyReads(
   let last = new Map<string, Reads>()
   let memory: Reads | undefined
   let plainNodes: WatchedNodes = []
-  let watchedNodes: WatchedNodes = []
+  let watchedNodes: WatchedNodes[number][] = []
   // An upgrade replaces a node's spec, but a monitor may read states before the rerun exists.
   let hosts: Simulation['hosts'] = []
   const getSpec = ({ id, index }: NodeView) => hosts[index]?.spec ?? scenario.nodes[id]!
+  const groups = new Map<string, NodeView>()
+  /** A group may be added to the nodes during the run. */
+  const watchNewNodes = () => {
+    for (const node of plainNodes.slice(watchedNodes.length)) {
+      const isGroup = property.derivedKinds?.some(({ kind }) => kind === node.kind)
+      const isTaken = groups.get(`group ${node.id}`)?.isThere
+      const name = isGroup ? `group ${node.id}${isTaken ? ` (${node.kind})` : ''}` : node.id
+      if (isGroup) groups.set(name, node)
+      const get = () =>
+        tracker.watch(name, node.state, isGroup ? undefined : getSpec(node).definition)
+      const clocked = watchClocks(node, (clock, time) => tracker.addClockRead(name, clock, time))
+      watchedNodes.push(overrideFields(clocked, { state: get }))
+    }
+  }
   const record = <Result>(evaluate: () => Result): Result => {
+    watchNewNodes()
     const reads = new Map<string, Reads>()
     const result = tracker.record(reads, evaluate)
     if (reads.size > 0) memory = reads.get(memoryId)
@@ -142,11 +180,8 @@ export function findPropertyReads(
   const isStateless = rule?.type === 'state' || rule?.type === 'progress'
   const monitor: Property['monitor'] = (nodes) => {
     plainNodes = nodes
-    watchedNodes = nodes.map((node) => {
-      const get = () => tracker.watch(node.id, node.state, getSpec(node).definition)
-      const clocked = watchClocks(node, (clock, time) => tracker.addClockRead(node.id, clock, time))
-      return overrideFields(clocked, { state: get })
-    })
+    watchedNodes = []
+    watchNewNodes()
     // A predicate on one state is evaluated once, at the end.
     if (isStateless) return property.monitor(nodes)
     const inner: TraceMonitor = property.monitor(watchedNodes)
@@ -171,7 +206,7 @@ export function findPropertyReads(
   const simulation = createRerun(probed, run, options, { record: property.readsTrace === true })
   hosts = simulation.hosts
   if (!isReproduced(simulation, run, options)) return none
-  const isGoal = isStateless && property.type === 'eventually'
+  const isGoal = isStateless && property.type === 'eventually' && !property.derivedKinds
   const stuckNodes = isGoal ? findFailingNodes(plainNodes, rule.begin) : []
   try {
     if (isStateless) record(() => rule.begin(watchedNodes)())
@@ -179,7 +214,11 @@ export function findPropertyReads(
     // The predicate does not accept proxies, as with `structuredClone`.
     return { ...none, stuckNodes }
   }
-  return { last, memory, ever, events, stuckNodes }
+  const states = [...groups].flatMap(([name, { isThere, state }]) =>
+    isThere ? [[name, state] as const] : [],
+  )
+  const derived = property.derivedKinds && { groups: new Map(states) }
+  return { last, memory, ever, events, stuckNodes, ...derived }
 }
 
 function watchMemory(monitor: Monitor, tracker: ReadTracker): void {

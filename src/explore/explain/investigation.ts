@@ -156,7 +156,8 @@ export function investigate(
   const replicas = hasRealCode(whole) ? new Map() : recordReplicas(restricted, annotated, options)
   const groups = findGroups(annotated, replicas, checked, propertyReads)
   const derivations = { buildWholeGraph: () => buildGraph(true), findFacts }
-  const userView = groups.length > 0 && createUserView(whole, groups, annotated, derivations)
+  const userView =
+    groups.length > 0 && createUserView(whole, groups, annotated, replicas, derivations)
   const analysis = userView ? { ...whole, userView } : whole
   // Only the annotated run knows the `await`s through which a Node.js program's error passed.
   const stack = annotated.run.violations[0]?.stack ?? violation.stack

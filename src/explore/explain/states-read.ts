@@ -4,7 +4,6 @@
 
 import { watchClocks } from '../../simulator/checkers/guards/clock-reads.ts'
 import { overrideFields } from '../../simulator/checkers/guards/node-view-fields.ts'
-import { listOriginals } from '../../simulator/checkers/parts/part-properties.ts'
 import type { Property, WatchedNodes } from '../../simulator/checkers/property.ts'
 import { getOrCreate, groupBy, sortBy } from '../../simulator/data/collections.ts'
 import { isRecord } from '../../simulator/data/kind.ts'
@@ -15,6 +14,7 @@ import { simulate } from '../../simulator/simulation/simulate.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
 import { getMessage, hasOwnMessage } from '../../simulator/trace/violation-text.ts'
 import { restrictToProperty } from '../shrink/trial-runner.ts'
+import { unbindDerived } from './field-reads.ts'
 
 const nodesMax = 7
 const stateLengthMax = 140
@@ -53,12 +53,6 @@ export function describeCause(
   return lines.length === 0
     ? getMessage(violation)
     : ['The predicate returned false for:', ...lines].join('\n')
-}
-
-/** A property of derived kinds has read their states, and not those of the nodes behind them. */
-function unbindDerived(property: Property): Property {
-  const [original, ...others] = listOriginals(property)
-  return original!.derivedKinds && others.length === 0 ? original! : property
 }
 
 /**

@@ -30,7 +30,7 @@ type Specs = PropertyScope['specs']
  * @param replicas `raft`, `multiPaxos` or a variant. They may be nodes or parts.
  * @param machine Selects the groups by its `name`, and gives their states a type.
  * @example
- * const shards = committedState(raft, shardMachine)
+ * const shards = committedState(raft, shardMachine())
  * always('no overdraft', shards, (all) => all.every(({ balance }) => balance >= 0))
  */
 export function committedState<State>(

@@ -2,6 +2,7 @@ import type { Micros } from '../../simulator/kernel/time.ts'
 import type { AnyMessage, NodeId, ProgramContext, Wait } from '../../simulator/node/context.ts'
 import { operationIndexes } from '../../simulator/node/generator/unstarted-waits.ts'
 import type { WaitContext } from '../../simulator/node/generator/waits.ts'
+import { serviceWatcher } from '../../simulator/node/service.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { LogRequest, LogResponse } from '../replicated-log.ts'
 import { checkStateMachine, type StateMachine } from '../state-machine.ts'
@@ -69,12 +70,14 @@ export function logSession<Command, Output, const Message extends AnyMessage, Op
 
   function* submit(waitId: number, command: Command): Wait<Output> {
     waits.startWait(waitId)
+    serviceWatcher?.beginSessionCall({ type: 'command', input: command, servers })
     yield* caller.ensureSession()
-    return getOutput(yield* caller.command(command, Infinity)) as Output
+    return finishCall(yield* caller.command(command, Infinity)) as Output
   }
   function* read(waitId: number, command: Command): Wait<Output> {
     waits.startWait(waitId)
-    return getOutput(yield* caller.query(command, Infinity)) as Output
+    serviceWatcher?.beginSessionCall({ type: 'query', input: command, servers })
+    return finishCall(yield* caller.query(command, Infinity)) as Output
   }
   return {
     command: (command) => submit(waits.trackWait(operationIndexes.command), command),
@@ -82,7 +85,9 @@ export function logSession<Command, Output, const Message extends AnyMessage, Op
   }
 }
 
-function getOutput(response: LogResponse | null): unknown {
+/** Returns the output. */
+function finishCall(response: LogResponse | null): unknown {
+  serviceWatcher?.endSessionCall()
   if (response?.type === 'result') return response.output
   throw new Error(
     `Expected the log to reply with 'result', got '${response?.type}'. The command may or may not have taken effect.`,

@@ -54,6 +54,15 @@ export interface MachineCall {
   /** The arguments of `apply` or `read`. */
   readonly state: unknown
   readonly input: unknown
+  /** Set if the command's session has applied it before, so that the machine does not run. */
+  readonly isDuplicate?: boolean
+}
+
+/** A command or query that a generator gives to a `logSession`. */
+export interface SessionCall {
+  readonly type: 'command' | 'query'
+  readonly input: unknown
+  readonly servers: readonly NodeId[]
 }
 
 /** One event of a part. */
@@ -69,6 +78,9 @@ export interface ServiceWatcher {
   callMachine(call: MachineCall, run: () => unknown): unknown
   /** Called before a callback of the node that holds a part, such as `answered`. */
   recordCallback(name: string, callback: unknown): void
+  /** Between these two, a generator runs only the code of its session. */
+  beginSessionCall(call: SessionCall): void
+  endSessionCall(): void
 }
 
 export let serviceWatcher: ServiceWatcher | null = null

@@ -34,6 +34,8 @@ export interface Group {
 
 /** A client's request may be in flight at the end, or be on its way to the leader. */
 const unservedRequestsMax = 8
+/** A request that has waited for more than this share of the run is not merely in flight. */
+const waitShareMax = 0.1
 
 /** @param property The violated one; `undefined` for a thrown error. */
 export function findGroups(
@@ -49,6 +51,8 @@ export function findGroups(
       steps.map((step) => ({ ...step, event, callbacks })),
     )
   const running = new Set(nodes.filter(({ status }) => status === 'up').map(({ id }) => id))
+  const isOld = (event: number) =>
+    events[event]!.event.at < (1 - waitShareMax) * (violation?.at ?? 0)
   const findRoot = connectReplicas(all, (index) => events[index]!.event.peer)
   return [...groupBy(all, ({ replica }) => findRoot(replica)).values()].map((steps) => {
     const replicas = [...new Set(steps.map(({ replica }) => replica))]
@@ -63,7 +67,9 @@ export function findGroups(
       !isAboutProtocol(property, reads, replicas) &&
       !(property?.readsTrace && failing.length > 0 && failing.every(isInternal)) &&
       actsAsOneMachine(steps) &&
-      (property?.type !== 'eventually' || isServing(replicas, steps, running))
+      (property?.type !== 'eventually' ||
+        (isServing(replicas, steps, running) &&
+          !listWaitingRequests(steps).some(({ event }) => isOld(event))))
     return { replicas, steps, commands, isFolded }
   })
 }
@@ -170,6 +176,17 @@ function actsAsOneMachine(steps: Group['steps']): boolean {
       acknowledged = Math.max(acknowledged, applied.get(replica) ?? -1)
   }
   return true
+}
+
+/** Lists the requests that the group has accepted, and after which it has completed nothing. */
+function listWaitingRequests(steps: Group['steps']): Group['steps'] {
+  const replies = ({ sends, replica }: ReplicaStep) =>
+    sends.some((send) => !isInternalSend(send, replica))
+  // An immediate reply may be a follower's refusal.
+  const lastCompleted = steps.findLastIndex(
+    (step) => step.calls.length > 0 || (replies(step) && !isRequest(step)),
+  )
+  return steps.slice(lastCompleted + 1).filter((step) => isRequest(step) && !replies(step))
 }
 
 /** @param running The nodes that are up at the end. Any other still has the role of its last step. */

@@ -14,6 +14,7 @@ import {
   type PartEvent,
   type Service,
   type ServiceWatcher,
+  type SessionCall,
   withServiceWatcher,
 } from '../../../simulator/node/service.ts'
 import type { Interceptor, SendArguments } from '../../../simulator/simulation/interceptor.ts'
@@ -68,10 +69,19 @@ export interface ReplicaStep {
   readonly elected: string | null
 }
 
+export interface RecordedSessionCall extends SessionCall {
+  /** Whether it has neither returned nor been ended by a restart. */
+  isPending: boolean
+}
+
 export interface ReplicaEvent {
   readonly steps: ReplicaStep[]
   /** The user's callbacks that the enclosing node ran. */
   readonly callbacks: UserFunction[]
+  /** The call of a session that a generator began, with the first message of that call. */
+  submitted?: { readonly call: RecordedSessionCall; readonly send: Send | undefined }
+  /** The call of a session in which a generator waited both before and after the event. */
+  continued?: RecordedSessionCall
 }
 
 /** By the index of the event. */
@@ -103,6 +113,8 @@ class ReplicaRecorder implements Interceptor, ServiceWatcher {
   private readonly replicas = new Map<string, Replica>()
   private readonly events = new Map<number, ReplicaEvent>()
   private readonly sources = new Map<unknown, string | null>()
+  /** The pending call of each generator. */
+  private readonly sessionCalls = new Map<string, RecordedSessionCall>()
   /** The event that is being handled, and how many messages it has sent so far. */
   private event!: TraceEvent
   private sendCount = 0
@@ -129,6 +141,7 @@ class ReplicaRecorder implements Interceptor, ServiceWatcher {
   }
 
   boot(node: NodeInstance, run: () => void): void {
+    this.closeSessionCall(node.id)
     this.handle(node, null, run)
   }
 
@@ -138,9 +151,22 @@ class ReplicaRecorder implements Interceptor, ServiceWatcher {
     this.sendCount = 0
     const message = this.event.kind === 'deliver' ? getMessage(this.event) : undefined
     const isHandled = message === undefined || spec.definition.on.has(message.type)
+    const call = this.sessionCalls.get(node.id)
     withServiceWatcher(this, () =>
       isHandled ? this.record(spec, node.state, message, run) : run(),
     )
+    if (call?.isPending) this.getEvent().continued = call
+  }
+
+  beginSessionCall(values: SessionCall): void {
+    const call = { ...this.copy(values), isPending: true }
+    this.sessionCalls.set(this.event.node!, call)
+    const send = this.annotated.events[this.event.index]?.sends[this.sendCount]
+    this.getEvent().submitted = { call, send }
+  }
+
+  endSessionCall(): void {
+    this.closeSessionCall(this.event.node!)
   }
 
   send(...[, , , message]: SendArguments): AnyMessage {
@@ -159,7 +185,10 @@ class ReplicaRecorder implements Interceptor, ServiceWatcher {
     }
   }
 
-  callMachine({ index, state, ...values }: MachineCall, run: () => unknown): unknown {
+  callMachine(
+    { index, state, isDuplicate = false, ...values }: MachineCall,
+    run: () => unknown,
+  ): unknown {
     const { step } = this
     if (step === null || this.copiedObjects > copiedObjectsMax) return run()
     const sendCount = this.sendCount - step.firstSend
@@ -176,6 +205,7 @@ class ReplicaRecorder implements Interceptor, ServiceWatcher {
       const { after } = this.copy({ after: state }, { after: before })
       step.calls.push({
         index,
+        isDuplicate,
         request,
         input,
         before,
@@ -191,6 +221,12 @@ class ReplicaRecorder implements Interceptor, ServiceWatcher {
     const { callbacks } = this.getEvent()
     if (isUserSource(source) && !callbacks.some((other) => other.source === source))
       callbacks.push({ name, source })
+  }
+
+  private closeSessionCall(node: string): void {
+    const call = this.sessionCalls.get(node)
+    if (call) call.isPending = false
+    this.sessionCalls.delete(node)
   }
 
   private record(

@@ -31,7 +31,8 @@ import {
   type StepGraph,
 } from '../timeline/steps.ts'
 import { type Group, isInternalSend, isPublicField, isRequest, isWithin } from './groups.ts'
-import type { RecordedCall, Replica } from './replica-recorder.ts'
+import type { RecordedCall, Replica, ReplicaEvents } from './replica-recorder.ts'
+import { createSessionFolder } from './session-steps.ts'
 
 type GroupStep = Group['steps'][number] & { readonly group: Group }
 
@@ -41,8 +42,10 @@ export function foldServiceSteps(
   groups: readonly Group[],
   annotated: AnnotatedRun,
   findings: Findings,
+  events: ReplicaEvents,
 ): StepGraph {
-  return new ServiceFolder(graph, groups, annotated, findings).fold()
+  const foldSession = createSessionFolder(events, groups, findings)
+  return new ServiceFolder(graph, groups, annotated, findings).fold(foldSession)
 }
 
 class ServiceFolder {
@@ -88,7 +91,7 @@ class ServiceFolder {
     this.hasThrown = thrown !== undefined
   }
 
-  fold(): StepGraph {
+  fold(foldSession: (step: Step) => Step | null): StepGraph {
     const { graph, replacements } = this
     const steps = graph.steps.flatMap((original) => {
       const step = {
@@ -96,7 +99,9 @@ class ServiceFolder {
         sender: this.senders.get(original.origin) ?? replacements.get(original.sender),
         firstDelivery: replacements.get(original.firstDelivery),
       }
-      const { main, listed } = this.split(step)
+      const isKept = step.event.index === this.failingEvent || getDeparture(step) !== undefined
+      const own = foldSession(step) ?? (isKept ? step : null)
+      const { main, listed } = own === null ? { main: step, listed: [] } : this.split(own)
       replacements.set(original, main)
       for (const each of listed) for (const send of each.sends) this.senders.set(send, each)
       return listed
@@ -248,7 +253,7 @@ class ServiceFolder {
       const request = this.findRequest(group, call, replies[0])
       const [type, method] =
         call.index === null ? (['query', 'read'] as const) : (['command', 'apply'] as const)
-      const { input, result } = call
+      const { input, result, isDuplicate = false } = call
       const machine = [...replica.path, ...replica.service.machine]
       const depths = { depth: replica.path.length, machineDepth: machine.length }
       const detached = detach(clearEffects(step), {
@@ -257,9 +262,10 @@ class ServiceFolder {
         ...depths,
         input,
         result,
+        isDuplicate,
         request,
       })
-      const functions = step.functions?.filter((each) => each.name === method) ?? []
+      const functions = step.functions?.filter((each) => each.name === method && !isDuplicate) ?? []
       const changes = listStateChanges(call.before, call.after).map((change) => ({
         ...change,
         path: [...machine, ...change.path],
@@ -341,6 +347,7 @@ function withShape(step: Step): Step {
   const { service, source, origin, timerFired, sends } = step
   const parts = [
     `${service!.type} ${service!.group} ${origin?.message.type ?? timerFired?.label}`,
+    ...(service && 'isDuplicate' in service && service.isDuplicate ? ['duplicate'] : []),
     ...listChangedPaths(step),
     ...sends.map(({ message }) => `>${message.type}`),
   ]

@@ -12,7 +12,7 @@ import { joinPhrases } from '../event-text.ts'
 import type { Findings } from '../timeline/anchors.ts'
 import type { Step, StepGraph } from '../timeline/steps.ts'
 import type { Group } from './groups.ts'
-import type { Replica } from './replica-recorder.ts'
+import type { Replica, ReplicaEvents } from './replica-recorder.ts'
 import { foldServiceSteps } from './service-steps.ts'
 
 const namesMax = 9
@@ -29,20 +29,28 @@ export function createUserView(
   whole: Analysis,
   groups: readonly Group[],
   annotated: AnnotatedRun,
+  events: ReplicaEvents,
   { buildWholeGraph, findFacts }: Derivations,
 ): Analysis {
   const folded = groups.filter(({ isFolded }) => isFolded)
   if (folded.length === 0)
     return { ...whole, services: { commands: findCommands(whole.graph, groups), sentence: null } }
-  const graph = foldServiceSteps(buildWholeGraph(), groups, annotated, whole.findings)
-  const { slice } = whole.findings
+  const graph = foldServiceSteps(buildWholeGraph(), groups, annotated, whole.findings, events)
+  const { slice, propertyReads } = whole.findings
   const findings = { ...findFacts(graph), slice: slice && addFirstCalls(slice, folded) }
   const replicas = groupBy(
     folded.flatMap((group) => group.replicas),
     ({ node }) => node,
   )
+  // The committed state of its group stands for the machine of such a replica.
+  const isCommitted = ({ node, path, service }: Replica) =>
+    propertyReads.derived !== undefined &&
+    propertyReads.ever.get(node)?.has(formatPath([...path, service.applied])) === true
   const nodes = annotated.nodes.map((node) =>
-    (replicas.get(node.id) ?? []).reduce(hideReplica, node),
+    (replicas.get(node.id) ?? []).reduce(
+      (rest, replica) => hideReplica(rest, replica, !isCommitted(replica)),
+      node,
+    ),
   )
   const services: ServiceView = {
     commands: findCommands(graph, groups),
@@ -75,8 +83,12 @@ function addFirstCalls(slice: ReadonlySet<number>, groups: readonly Group[]): Se
   return new Set([...slice, ...firsts])
 }
 
-/** Reduces a replica to its state machine, and drops its timers. */
-function hideReplica(node: FinalNode, { parts, prefix, service }: Replica): FinalNode {
+/** Reduces a replica to its state machine or to nothing, and drops its timers. */
+function hideReplica(
+  node: FinalNode,
+  { parts, prefix, service }: Replica,
+  keepsMachine: boolean,
+): FinalNode {
   const pick = (value: unknown, [key, ...rest]: readonly string[]): unknown =>
     key === undefined
       ? value
@@ -84,7 +96,7 @@ function hideReplica(node: FinalNode, { parts, prefix, service }: Replica): Fina
         ? { [key]: pick((value as Fields)[key], rest) }
         : {}
   const reduce = (state: object, [part, ...inner]: Replica['parts']): object => {
-    if (part === undefined) return pick(state, service.machine) as object
+    if (part === undefined) return keepsMachine ? (pick(state, service.machine) as object) : {}
     const all = (state as ParentState).parts
     const instance = all[part.name]?.[part.id]
     if (instance === undefined) return state

@@ -1,30 +1,36 @@
 // Says what a predicate read. Two long logs or tables look equal when they are abbreviated, so the
 // entry in which the nodes differ is named too.
 
-import { groupBy } from '../../../simulator/data/collections.ts'
+import { groupBy, sortBy } from '../../../simulator/data/collections.ts'
 import { equal } from '../../../simulator/data/equal.ts'
-import { isObject } from '../../../simulator/data/kind.ts'
+import { isObject, isRecord } from '../../../simulator/data/kind.ts'
 import { abbreviate } from '../../../simulator/trace/abbreviate.ts'
 import { formatFieldName } from '../../../simulator/trace/state-changes.ts'
 import type { PropertyReads } from '../field-reads.ts'
 import { isTracked, listEnclosingPaths, type Reads } from '../read-tracker.ts'
 import { findOutliers } from '../timeline/anchors.ts'
-import { formatReads } from '../timeline/state-text.ts'
+import { formatReads, joinWithinLength } from '../timeline/state-text.ts'
 import { formatNodes } from '../timeline/step-text.ts'
 
 /** The most fields of each sort: those that differ, that stand out, and that were read last. */
 const fieldsMax = 2
 /** In characters. */
 const entryLength = 120
+/** In characters: for what was read of all groups, and for the state of one. */
+const groupReadsLength = 300
+const groupStateLength = 200
+const unreadFieldLength = 40
+const groupsMax = 4
 /** Limit the entries that are compared, and their paths, since a state may be a large graph. */
 const entriesMax = 20_000
 const depthMax = 32
 
 /** Lists what a predicate read in the evaluation that failed. */
 export function describePropertyReads(propertyReads: PropertyReads): string[] {
-  const { last, memory } = propertyReads
+  const { memory, groups } = propertyReads
+  const last = [...propertyReads.last].filter(([name]) => !groups?.has(name))
   const outliers = findOutliers(propertyReads)
-  const entriesByNode = new Map([...last].map(([node, reads]) => [node, listEntries(reads)]))
+  const entriesByNode = new Map(last.map(([node, reads]) => [node, listEntries(reads)]))
   const differing = findDifferingPaths([...entriesByNode.values()])
   const byFields = groupBy(last, ([node, reads]) => {
     const entries = entriesByNode.get(node)!
@@ -39,8 +45,41 @@ export function describePropertyReads(propertyReads: PropertyReads): string[] {
   const texts = [...byFields].map(
     ([fields, group]) => `${formatNodes(group.map(([node]) => node))} ${fields}`,
   )
+  texts.unshift(...formatGroupReads(propertyReads))
   if (memory !== undefined) texts.push(`its memory ${formatFields(memory, [])}`)
   return texts.length === 0 ? [] : [`The property read ${texts.join('; ')}.`]
+}
+
+/** Groups differ by design, so their fields are not compared. Totals and the last reads come first. */
+function formatGroupReads({ last, groups }: PropertyReads): string[] {
+  const read = [...last].filter(([name]) => groups?.has(name)).slice(-groupsMax)
+  return read.map(([name, reads]) => {
+    const fields = formatReads(reads)
+    const isTotal = (field: string) => {
+      const path = field.slice(0, field.indexOf(':'))
+      return listEnclosingPaths(path).length === 1 && !isObject(reads.get(path)?.value)
+    }
+    const score = (field: string) => fields.indexOf(field) + (isTotal(field) ? fields.length : 0)
+    return `${name} {${joinWithinLength(fields, groupReadsLength / read.length, score)}}`
+  })
+}
+
+/** Gives the committed state of each group. Of a large one, the fields that were read last come first. */
+export function describeGroupStates({ last, groups = new Map() }: PropertyReads): string[] {
+  const chosen = sortBy(groups, ([name]) => Number(!last.has(name))).slice(0, groupsMax)
+  return chosen.map(([name, state]) => {
+    if (!isRecord(state)) return `${name} ends with ${abbreviate(state, groupStateLength)}`
+    const read = [...(last.get(name)?.keys() ?? [])].map((path) => listEnclosingPaths(path).at(-1))
+    const scores = new Map(
+      Object.entries(state).map(([key, value]) => {
+        const field = formatFieldName(key)
+        const length = read.includes(field) ? entryLength : unreadFieldLength
+        return [`${field}: ${abbreviate(value, length)}`, read.lastIndexOf(field) + 1]
+      }),
+    )
+    const text = joinWithinLength([...scores.keys()], groupStateLength, (it) => scores.get(it)!)
+    return `${name} ends with {${text}}`
+  })
 }
 
 /** Whether a predicate read inside a collection, where the final states would not single it out. */

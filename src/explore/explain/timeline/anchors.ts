@@ -12,8 +12,10 @@ import { findPendingOperations } from '../history-evidence.ts'
 import { listEnclosingPaths, type Read } from '../read-tracker.ts'
 import {
   generalizePath,
+  getRequest,
   hasEffect,
   isFaulty,
+  isMachineCall,
   listChangedPaths,
   type Step,
   type StepGraph,
@@ -157,8 +159,12 @@ export function findRetries(steps: readonly Step[], findings: Findings): Step[][
       step.event.kind === 'heal' || (mayBeStuck(step) && listChangedPaths(step).some(isWatched)),
   )
   const isHeartbeat = createHeartbeatTest(steps, findings)
+  const isPolling = createPollingTest(steps.slice(start + 1))
   const isCandidate = (step: Step) =>
-    step.event.kind === 'deliver' && step.description?.isRoutine !== true && !isHeartbeat(step)
+    step.event.kind === 'deliver' &&
+    step.description?.isRoutine !== true &&
+    !isHeartbeat(step) &&
+    !isPolling(step)
   const groups = groupBy(steps.slice(start + 1).filter(isCandidate), identifyDelivery)
   const end = steps.at(-1)?.event.at ?? 0
   const retries = [...groups.values()]
@@ -192,6 +198,26 @@ export function createHeartbeatTest(
     ([step]) => step!.content,
   )
   return ({ content }) => (linkCounts.get(content) ?? 0) > 1
+}
+
+/** Returns a test of whether a delivery is a request that a service keeps serving, or a reply to it. */
+function createPollingTest(steps: readonly Step[]): (step: Step) => boolean {
+  // A client may ask a follower first.
+  const identify = ({ event, content }: Step) => `${event.peer} ${content}`
+  const end = steps.at(-1)?.event.at ?? 0
+  const requests = groupBy(
+    steps.flatMap((step) => getRequest(step) ?? []),
+    identify,
+  )
+  const isServed = (step: Step) => {
+    const served = requests.get(identify(step))
+    return served !== undefined && isRecurring(served, end)
+  }
+  return (step) => {
+    const { sender, event } = step
+    if (isServed(step)) return true
+    return sender?.event.peer === event.node && (isMachineCall(sender) || isServed(sender))
+  }
 }
 
 function identifyDelivery({ event, content }: Step): string {

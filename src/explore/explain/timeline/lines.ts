@@ -128,6 +128,7 @@ export function getBehaviourKey(step: Step, graph: StepGraph): string {
     step.unread.length,
     // The request of a command is a step, and only says where the command came from.
     shortJson(step.service && { ...step.service, request: null }, Infinity),
+    shortJson([step.submitted?.input, step.isStaleReply], Infinity),
     ...step.workStarted.map(({ message }) => message?.type),
     shortJson(getDeparture(step), Infinity),
     // A late copy of a message is not a repetition.

@@ -1,8 +1,12 @@
 // Formats the steps that stand for the work of a shipped protocol.
 
+import { abbreviate } from '../../../simulator/trace/abbreviate.ts'
 import { formatMessage } from '../../../simulator/trace/message-text.ts'
 import type { Step } from './steps.ts'
 import type { TextContext } from './text-context.ts'
+
+/** In characters. The row of the machine has the whole command. */
+const submittedLength = 60
 
 type ValueStyle = Pick<TextContext, 'formatValue'>
 
@@ -25,7 +29,10 @@ export function formatServiceHead(
     case 'query': {
       const verb = service.type === 'command' ? 'applies' : 'reads'
       const input = formatValue(service.input, length, service.type)
-      return `${node} ${verb} ${input}${place}${peer === null ? '' : ` for ${peer}`}`
+      const text = `${input}${place}${peer === null ? '' : ` for ${peer}`}`
+      return service.isDuplicate
+        ? `${node} drops ${text} as a duplicate`
+        : `${node} ${verb} ${text}`
     }
   }
 }
@@ -43,6 +50,13 @@ export function listServiceEffects(
     )
   const { result } = service
   return [result ? `returns ${formatValue(result.output, messageLength, 'output')}` : 'throws']
+}
+
+/** Says what a generator gave to its `logSession`, if anything. */
+export function formatSubmission({ submitted }: Step): string {
+  if (submitted === undefined) return ''
+  const verb = submitted.type === 'command' ? 'submits' : 'queries'
+  return `${verb} ${abbreviate(submitted.input, submittedLength)}`
 }
 
 /** Omits the name of a part from the paths of a command's changes, since its head has that. */

@@ -22,7 +22,12 @@ import { annotateReadings } from './clock-readings.ts'
 import { type Line, listDistinctRecipients } from './lines.ts'
 import { listLocalEffects, outputLength } from './local-effects.ts'
 import { formatKind, shortenPayloads } from './payload-text.ts'
-import { formatServiceHead, listServiceEffects, omitPartName } from './service-text.ts'
+import {
+  formatServiceHead,
+  formatSubmission,
+  listServiceEffects,
+  omitPartName,
+} from './service-text.ts'
 import { formatGiven, joinWithinLength } from './state-text.ts'
 import {
   contentLength,
@@ -194,6 +199,7 @@ function listEffects(line: Line, context: TextContext, listsCalls: boolean): str
     ...listLocalEffects(omitPartName(step), context, listsCalls),
     ...listServiceEffects(step, context),
     description && listsCalls ? '' : formatSends(step, context),
+    formatSubmission(step),
     description ? '' : formatTimers(line, context),
     description ? '' : describeWork(step),
     description ? '' : describeUnread(step),
@@ -211,7 +217,8 @@ function describeWork({ workStarted, workLost }: Step): string {
   return `${text.trimEnd()}${jobs.length > types.size && jobs.length > 1 ? ` (${jobs.length} jobs)` : ''}`
 }
 
-function describeUnread({ event, unread }: Step): string {
+function describeUnread({ event, unread, isStaleReply }: Step): string {
+  if (isStaleReply) return 'discards it, since it answers a call from before the restart'
   if (unread.length === 0) return ''
   if (event.kind === 'deliver') return 'it waits unread in the mailbox'
   const texts = unread
@@ -254,7 +261,12 @@ function describeOutcome(step: Step, { graph, findings }: TextContext): string {
 export function formatSends(step: Step, context: TextContext): string {
   const { event, description } = step
   const { graph, shown, folded, findings, required } = context
-  const sends = step.sends.filter(({ to, call }) => !description || (to !== null && call === 0))
+  // The submission stands for its message, unless that is hit.
+  const isSubmission = (send: Send) =>
+    send === step.submitted?.send && send.hitBy === undefined && !isLost(send, graph)
+  const sends = step.sends.filter(
+    (send) => !isSubmission(send) && (!description || (send.to !== null && send.call === 0)),
+  )
   const getOutcomes = (send: Send) => graph.outcomes.get(send) ?? []
   const getRecipient = (send: Send) => send.to ?? getOutcomes(send)[0]?.event.node ?? 'a connection'
   const isReply = (copies: Send[]) => copies.length === 1 && getRecipient(copies[0]!) === event.peer

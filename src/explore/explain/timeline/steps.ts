@@ -7,6 +7,7 @@ import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { AnyMessage } from '../../../simulator/node/context.ts'
 import { wakeUpTimer } from '../../../simulator/node/generator/generator-run.ts'
 import { readPacket } from '../../../simulator/node/packet.ts'
+import type { SessionCall } from '../../../simulator/node/service.ts'
 import { abbreviate } from '../../../simulator/trace/abbreviate.ts'
 import { isControlPacket } from '../../../simulator/trace/http2-text.ts'
 import type { TraceEvent } from '../../../simulator/trace/journal.ts'
@@ -40,6 +41,8 @@ export interface Step extends RecordedEvent {
   readonly shape: string
   /** Set if a replica of a shipped protocol ran in its event, whose internal effects are left out. */
   readonly service?: ServiceAction
+  /** What a generator gave to its `logSession`, and the first message that this caused. */
+  readonly submitted?: Pick<SessionCall, 'type' | 'input'> & { readonly send: Send | undefined }
 }
 
 /**
@@ -60,6 +63,8 @@ export type ServiceAction = { readonly group: string } & Readonly<
       machineDepth: number
       input: unknown
       result: { readonly output: unknown } | undefined
+      /** Whether the session has dropped the command, and repeated its latest output. */
+      isDuplicate: boolean
       /** The arrival of the client's request, if it is known. */
       request: Step | undefined
     }
@@ -341,12 +346,13 @@ function findMergedEvent(
 }
 
 function computeShape(
-  { changes, sends, description, source }: RecordedEvent,
+  { changes, sends, description, source, isStaleReply }: RecordedEvent,
   trigger: string,
   children: readonly TraceEvent[],
 ): string {
   const parts = new Set([
     trigger,
+    ...(isStaleReply ? ['stale'] : []),
     ...listChangedPaths({ changes }),
     ...sends.map(({ message }) => `>${message.type}`),
     ...children.map(({ kind, detail }) => (kind === 'note' ? String(detail) : kind)),

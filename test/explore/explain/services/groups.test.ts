@@ -14,6 +14,7 @@ import {
 } from 'lightcone'
 import { multiPaxos } from 'lightcone/paxos'
 import { leaderIsElected, raft, raftStatesAgree } from 'lightcone/raft'
+import { viewstampedReplication } from 'lightcone/viewstamped-replication'
 import { zab } from 'lightcone/zookeeper'
 import { describe, expect, it } from 'vitest'
 import {
@@ -128,6 +129,21 @@ describe('a group keeps its steps, while the others fold,', { tags: 'slow' }, ()
   it('if a goal is missed and it leaves its requests unserved', () => {
     const n1 = raft({ machine, members: servers, electionTimeout: [ms(60), ms(70)] })
     expectKept({ ...nodes, n1, payer: payer({ servers: ['n2'] }) })
+  })
+
+  it('if a goal is missed and its leader cannot commit a single request', () => {
+    const caller = defineProgram<object, LogRequest>('caller', {
+      client: true,
+      initial: () => ({}),
+      *run(_state, ctx) {
+        yield* ctx.sleep(ms(1000))
+        ctx.send('n1', { type: 'register' })
+      },
+    })
+    const all = { ...cluster(3, viewstampedReplication({ machine })), caller: caller() }
+    const holds = [eventually('never', caller, () => false)]
+    expect(findFolded(explainSystem(all, { holds }))).toContain('n1')
+    expectKept(all, { holds, faults: ['n2', 'n3'].map((node) => at(ms(900), crash(node))) })
   })
 
   it('if it handles a message that its protocol does not declare', () => {

@@ -189,6 +189,9 @@ describe('a report', { tags: 'slow' }, () => {
         /gets route .*sequence: 4.*passes command .*sequence: 1.* to group main/,
       ),
     ])
+    expect(listTexts(explainSystem(nodes), /duplicate/)).toEqual([
+      expect.stringMatching(/drops {name: "tax".* for payer as a duplicate: returns 7095/),
+    ])
   })
 
   it("shows what a node's callbacks do, with their lines, in a part of a part", () => {
