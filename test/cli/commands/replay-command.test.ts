@@ -250,6 +250,7 @@ describe('lightcone replay --expect-pass', () => {
   it('exits with 0 when it holds now, and with 1 when it fails, in the same run or another', async () => {
     command.write('mended.ts', createScenarioSource(10, 'count'))
     command.write('changed/ball.ts', createScenarioSource(15))
+    command.write('renamed.ts', createScenarioSource(10).replace('balls are counted', 'all count'))
     const codes = await Promise.all(
       [
         [token, 'mended.ts'],
@@ -257,16 +258,17 @@ describe('lightcone replay --expect-pass', () => {
         [token, 'changed'],
         ['mended.ts', '--seed', '1'],
         ['ball.ts', '--seed', '1'],
+        [token, 'renamed.ts'],
       ].map(async (args) => (await expectPass(...args)).code),
     )
-    expect(codes).toEqual([0, 1, 1, 0, 1])
+    expect(codes).toEqual([0, 1, 1, 0, 1, 1])
   })
 
   it('exits with 125 if the result cannot be determined', { tags: 'slow' }, async () => {
     command.write('broken.ts', 'export default scenario({ title: \n')
     command.write(
       'lost.ts',
-      createScenarioSource(10).replace('balls are counted', 'every ball is counted'),
+      createScenarioSource(10, 'count').replace('balls are counted', 'every ball is counted'),
     )
     command.write(
       'other.ts',
@@ -277,16 +279,13 @@ describe('lightcone replay --expect-pass', () => {
     command.write('short.ts', createScenarioSource(10).replace('until:', 'events: 4, until:'))
     for (const [file, message] of [
       ['broken.ts', 'In broken.ts:'],
-      [
-        'lost.ts',
-        "to have the property 'balls are counted' that the failure violates, among every ball is counted",
-      ],
+      ['lost.ts', "has no property 'balls are counted'"],
       ['other.ts', '(p1, p2)'],
       ['short.ts', ''],
       ['none.ts', 'none.ts'],
     ] as const) {
-      const { code, err } = await expectPass(token, file)
-      expect(err).toContain(message)
+      const { code, out, err } = await expectPass(token, file)
+      expect(out + err).toContain(message)
       expect(code).toBe(125)
     }
     expect((await expectPass(token.slice(0, -3))).code).toBe(125)
