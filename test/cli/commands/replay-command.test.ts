@@ -279,13 +279,16 @@ describe('lightcone replay --expect-pass', () => {
     command.write('short.ts', createScenarioSource(10).replace('until:', 'events: 4, until:'))
     for (const [file, message] of [
       ['broken.ts', 'In broken.ts:'],
-      ['lost.ts', "has no property 'balls are counted'"],
+      [
+        'lost.ts',
+        "to have the property 'balls are counted' that the failure violates, among every ball is counted",
+      ],
       ['other.ts', '(p1, p2)'],
       ['short.ts', ''],
       ['none.ts', 'none.ts'],
     ] as const) {
-      const { code, out, err } = await expectPass(token, file)
-      expect(out + err).toContain(message)
+      const { code, err } = await expectPass(token, file)
+      expect(err).toContain(message)
       expect(code).toBe(125)
     }
     expect((await expectPass(token.slice(0, -3))).code).toBe(125)
