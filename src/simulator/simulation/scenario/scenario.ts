@@ -146,9 +146,9 @@ export interface ScenarioParts<N extends Nodes> {
    */
   readonly unboundedOutages?: boolean
   /**
-   * Turns warnings off, or into errors that keep the scenario from passing. Each warning ends with
-   * its `code:subject`.
-   * @defaultValue `'warn'`
+   * Sets the levels of diagnostics: `'off'`, `'warn'`, or `'error'`, which leaves a pass undecided.
+   * Each diagnostic ends with its `code:subject`.
+   * @defaultValue each code's own level
    * @example
    * diagnostics: { 'not-exercised': 'error', 'unhandled-message:server/ping': 'off' }
    */
