@@ -37,7 +37,7 @@ export const raceModes: readonly RankedMode[] = delayModes.filter(
 /** A recovery often reads what it has missed, and a late reply makes that read stale. */
 export const recoveryModes: readonly RankedMode[] = [...new Set([...basicModes, ...raceModes])]
 
-/** The caller stands still beyond a usual lease, and then goes on as if no time had passed. */
+/** The caller is paused beyond a usual lease, and then continues as if no time had passed. */
 export const frozenCallerModes: readonly RankedMode[] = failureModes.filter(
   ({ kind, phase, target, timersFirst }) =>
     kind === 'pause' && target === 'from' && (phase === 'request' || timersFirst),

@@ -2,7 +2,7 @@ import { effect } from '@preact/signals'
 import type { Viewer } from '../viewer.ts'
 import type { Playground } from './playground.ts'
 
-/** How long the clock must stand still before the address has its time. */
+/** How long the clock must be paused before the address has its time. */
 const debounceMs = 150
 
 /**

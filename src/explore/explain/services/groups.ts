@@ -32,7 +32,7 @@ export interface Group {
   readonly isFolded: boolean
 }
 
-/** A client's request may be in flight at the end, or be on its way to the leader. */
+/** A client's request may still be in flight at the end, or be redirected to the leader. */
 const unservedRequestsMax = 8
 /** A request that has waited for more than this share of the run is not merely in flight. */
 const waitShareMax = 0.1

@@ -35,7 +35,9 @@ describe('saved failures whose scenario does not exist', () => {
       command.write(`renamed/${index}.json`, JSON.stringify({ ...failure, scenario }))
     const { code, err } = await run('good --corpus renamed')
     expect(code).toBe(0)
-    expect(err.trim().split('\n')).toEqual([expect.stringContaining("failures of 'old' count only")])
+    expect(err.trim().split('\n')).toEqual([
+      expect.stringContaining("failures of 'old' count only"),
+    ])
   })
 })
 
