@@ -43,7 +43,10 @@ export function shrink(
 ): Shrunk {
   is.options<ShrinkOptions>(shrinkOptionsSchema)(options, 'shrink()')
   const draft = shrinkWithShortDeadline(scenario, plan, property, options)
-  const shrunk = shrinkFully(scenario, draft?.plan ?? plan, property, options)
+  // The draft has tried the shortcuts, each of which would now wait for the full deadline.
+  const { listShortcuts: _, ...withoutShortcuts } = scenario
+  const rest = draft === null ? scenario : withoutShortcuts
+  const shrunk = shrinkFully(rest, draft?.plan ?? plan, property, options)
   if (draft?.plan !== shrunk.from) return shrunk
   return { ...shrunk, from: plan, before: draft.before, trials: draft.trials + shrunk.trials }
 }

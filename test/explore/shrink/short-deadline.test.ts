@@ -21,7 +21,6 @@ describe('a failure at the deadline', { tags: 'slow' }, () => {
     const { message, fullRuns } = await shrinkFailure(createGossipStore('no repair'), {
       swarm,
     })
-    console.error(fullRuns)
     expect(message).toContain('shrunk from 14 operations')
     expect(fullRuns).toBeLessThan(10)
     expect(message).toContain('after 30 s without new faults')

@@ -65,7 +65,8 @@ it('a failure with one fault is reported after a few more runs', { tags: 'slow' 
     return body(sim)
   }
   await catchFailure(runOnce(countRun, { corpus, faults }))
-  expect(runCount).toBeLessThanOrEqual(9)
+  // Two of them check the files, before and after shrinking, as they are read back.
+  expect(runCount).toBeLessThanOrEqual(11)
   expect(readCorpus(corpus).saved).toHaveLength(1)
 })
 

@@ -35,8 +35,6 @@ it('the table has the outcomes of plain Node.js, in the rows without long waits'
 })
 
 describe.each(['inline', 'as a program'])('fetch %s', (mode) => {
-  // This difference is on the page of limits.
-  const hasTimeouts = mode !== 'inline'
   const origins = { main: 'http://server', other: 'http://server:81', closed: 'http://server:82' }
 
   /** Returns the result of `client`, which may use only its arguments and globals. */
@@ -72,9 +70,8 @@ describe.each(['inline', 'as a program'])('fetch %s', (mode) => {
   }
 
   it('has the outcomes of the table', { tags: 'slow' }, async () => {
-    const selected = names.filter((name) => hasTimeouts || !name.startsWith('silence'))
-    const outcomes = await runClient(({ getOutcomes }, ...args) => getOutcomes(...args), selected)
-    expect(outcomes).toEqual(listExpected(selected))
+    const outcomes = await runClient(({ getOutcomes }, ...args) => getOutcomes(...args), names)
+    expect(outcomes).toEqual(listExpected(names))
   })
 
   it('reaches no blocked port, unknown host or partitioned node', { tags: 'slow' }, async () => {
@@ -88,7 +85,8 @@ describe.each(['inline', 'as a program'])('fetch %s', (mode) => {
     expect(await runClient(client, [], fault)).toEqual([
       'fetch failed: bad port',
       'fetch failed: ENOTFOUND',
-      ...(hasTimeouts ? ['fetch failed: UND_ERR_CONNECT_TIMEOUT', 11] : ['[object Response]', 30]),
+      'fetch failed: UND_ERR_CONNECT_TIMEOUT',
+      11,
     ])
   })
 })
