@@ -178,7 +178,8 @@ test("a store's page has every sentence, marks the contradicting requests, and o
   }
 
   await page.getByRole('button', { name: 'Trace', exact: true }).click()
-  expect(await read('.steps .is-cited [aria-current]')).toContain('returns null')
+  // The step that was selected in the summary.
+  expect(await read('.steps .is-cited [aria-current]')).toContain('gets POST /put')
   const numbers = await page.locator('.steps .is-cited .number').allTextContents()
   expect(numbers).toEqual(expect.arrayContaining(markedNumbers))
   await page.getByRole('tab', { name: 'History' }).click()
