@@ -16,7 +16,8 @@ function readCpuSeconds() {
 
 function finish(outcome, details) {
   writeSync(1, JSON.stringify({ outcome, details, warnings, seconds: readCpuSeconds() }))
-  process.exit()
+  // lightcone would fail a process that ends while its search is pending.
+  process.removeAllListeners('exit').exit()
 }
 
 console.log = () => {}
