@@ -2,6 +2,7 @@ import { serviceFaults } from 'lightcone'
 import { expect, test } from 'vitest'
 import { defineNode, scenario, seconds } from '../../../src/engine.ts'
 import { describeFailedBaseline } from '../../../src/explore/systematic/call-diagnostics.ts'
+import { TrialBudget } from '../../../src/explore/systematic/trial-budget.ts'
 import {
   getTrialTier,
   type Trial,
@@ -186,4 +187,12 @@ test('a stop after a reply is tried, although a file was written at the same ins
   expect(crashes.map(({ fault }) => `${fault.name} ${fault.phase}`)).toEqual(
     expect.arrayContaining(['writeFile request', 'order reply']),
   )
+})
+
+test('a spent budget does not end the search before the callers have been paused', () => {
+  const { queue } = plan(repeat(20, 'api db step'), 0).planner
+  const budget = new TrialBudget(0, 1, 0)
+  while (budget.allowsTrial(queue.firstTier)) queue.take()
+  expect(queue.listRemaining('pauses')).toEqual([])
+  expect(queue.listRemaining().length).toBeGreaterThan(0)
 })

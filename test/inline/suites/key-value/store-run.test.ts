@@ -66,19 +66,22 @@ describe('the rows of a store', { tags: 'slow' }, () => {
       const server = inlineProgram(`${serveCopy}
         require('http2').createServer(({ url }, response) => response.end(serve(url))).listen(82)`)
       const sessions = new WeakMap()
+      const queues = new WeakMap()
       const send = (host, ...path) =>
         new Promise((resolve, reject) => {
           const open = getOrCreate(sessions, findCurrentNode()!, () => new Map())
           const session = getOrCreate(open, host, () =>
             http2.connect(`http://${host}:82`).on('error', reject),
           )
+          const queue = getOrCreate(queues, findCurrentNode()!, () => [])
           const request = async () => {
             const stream = session.request({ ':path': `/${path.join('/')}` })
             resolve(JSON.parse((await stream.toArray()).join('')))
           }
-          // A client of gRPC makes all waiting requests from the event that ends its handshake.
-          if (isQueued && session.connecting) session.once('connect', request)
-          else request()
+          // A client of gRPC makes all waiting requests from the code of the first.
+          if (!isQueued) request()
+          else if (queue.push(request) === 1)
+            setTimeout(() => queue.splice(0).map((waiting) => waiting()), 1)
         })
       const adapter = {
         program: () => server,
