@@ -69,6 +69,7 @@ const COMPATIBLE_VERSIONS = [
   '0.8.0',
   '0.9.0',
   '0.10.0',
+  '0.11.0',
 ]
 const DIGEST_BYTES = 32
 const MAX_HEADER_BYTES = 1 << 20
