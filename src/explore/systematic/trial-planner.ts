@@ -53,7 +53,7 @@ import {
   type PossibleFault,
 } from './possible-faults.ts'
 import { findRecovery, isAfterFault } from './recovery.ts'
-import { getTier, type Tier, TrialQueue } from './trial-queue.ts'
+import { poolRules, type Tier, TrialQueue } from './trial-queue.ts'
 
 /** Why a call is failed, if it is not the workload's first of a site. `rank` multiplies the mode's. */
 const stages = {
@@ -364,7 +364,7 @@ export class TrialPlanner {
 }
 
 export function getTrialTier({ stage }: Trial): Tier {
-  return stage === 'workload' ? 'main' : getTier(stages[stage].pool)
+  return stage === 'workload' ? 'main' : poolRules[stages[stage].pool].tier
 }
 
 function listFirstCalls(sites: ReadonlyMap<string, readonly Call[]>): Call[] {

@@ -1,39 +1,6 @@
 import { increment, partitionPoint, sortBy, sumBy } from '../../simulator/data/collections.ts'
 import { isInShard, type Shard } from '../shard.ts'
 
-/** How the runs are divided. The share of a pool that is empty goes to the others. */
-const shares = {
-  /** The first fault of each call of the workload. */
-  calls: 12,
-  /** The other faults of those calls, link by link. */
-  links: 18,
-  /** The rare modes of those calls. Apart, so that they neither starve nor hold up the others. */
-  rare: 7,
-  pairs: 7,
-  /** The later calls of a site. */
-  repeats: 3,
-  /** The calls before the workload, and those that open and close connections. */
-  startUp: 3,
-  /** The later calls of a site that overlap other calls in a new way. */
-  overlaps: 3,
-  /** Every kind of fault after the effect of a site's later writes. */
-  writes: 4,
-  /** Pairs in which a fault is repeated after the recovery from it. */
-  outages: 3,
-  /** Stops in the middle of a disk write. */
-  tears: 4,
-  /** Pairs whose first fault tears a write. */
-  repairs: 2,
-  /** Requests that stall after their headers. They begin late, and must then catch up. */
-  stalls: 24,
-  /** Pauses of a caller at each distinct write. They need no share, since they come all at once. */
-  pauses: 0,
-} as const
-
-export type Pool = keyof typeof shares
-
-const pairPools: readonly Pool[] = ['pairs', 'outages', 'repairs']
-
 /**
  * Each tier has a budget of its own, so that its trials displace none of an earlier tier. Those after
  * the first grow with the length of a workload, and inherit no share until the first is empty.
@@ -42,11 +9,52 @@ export const tiers = ['main', 'perSite', 'supplements', 'tears'] as const
 
 export type Tier = (typeof tiers)[number]
 
-export function getTier(pool: Pool): Tier {
-  if (pool === 'stalls' || pool === 'pauses') return 'perSite'
-  if (pool === 'tears' || pool === 'repairs') return 'tears'
-  return pool === 'writes' || pool === 'outages' ? 'supplements' : 'main'
+interface PoolRules {
+  readonly tier: Tier
+  /** Its trials in each round. The share of a pool that is empty goes to the others. */
+  readonly share: number
+  /**
+   * The round in which its first trial is due. A lost reply gives the simplest report, so `calls`
+   * begins. A late request gives a simpler one than a stall or a pause, so those wait for a round.
+   * @defaultValue `1 / share`
+   */
+  readonly firstTurn?: number
+  /** However small the budget is, the search goes on until this pool is empty. */
+  readonly isRequired?: true
+  readonly hasPairs?: true
 }
+
+const poolTable = {
+  /** The first fault of each call of the workload. */
+  calls: { tier: 'main', share: 12, firstTurn: 0 },
+  /** The other faults of those calls, link by link. */
+  links: { tier: 'main', share: 18 },
+  /** The rare modes of those calls. Apart, so that they neither starve nor hold up the others. */
+  rare: { tier: 'main', share: 7 },
+  pairs: { tier: 'main', share: 7, hasPairs: true },
+  /** The later calls of a site. */
+  repeats: { tier: 'main', share: 3 },
+  /** The calls before the workload, and those that open and close connections. */
+  startUp: { tier: 'main', share: 3 },
+  /** The later calls of a site that overlap other calls in a new way. */
+  overlaps: { tier: 'main', share: 3 },
+  /** Every kind of fault after the effect of a site's later writes. */
+  writes: { tier: 'supplements', share: 4 },
+  /** Pairs in which a fault is repeated after the recovery from it. */
+  outages: { tier: 'supplements', share: 3, hasPairs: true },
+  /** Stops in the middle of a disk write. */
+  tears: { tier: 'tears', share: 4 },
+  /** Pairs whose first fault tears a write. */
+  repairs: { tier: 'tears', share: 2, hasPairs: true },
+  /** Requests that stall after their headers. They begin late, and must then catch up. */
+  stalls: { tier: 'perSite', share: 24, firstTurn: 1 },
+  /** Pauses of a caller at each distinct write. They need no share, since they come all at once. */
+  pauses: { tier: 'perSite', share: 0, firstTurn: 1, isRequired: true },
+} satisfies Record<string, PoolRules>
+
+export type Pool = keyof typeof poolTable
+
+export const poolRules: Readonly<Record<Pool, PoolRules>> = poolTable
 
 /** A group of rank 1 gives this many trials before one of rank 2 gives its first. */
 const headStart = 4
@@ -73,12 +81,17 @@ export interface QueueState<Trial> {
  * Pairs are added as the search goes on, but do not affect the order of the single faults.
  */
 export class TrialQueue<Trial> {
-  private readonly pools = (Object.keys(shares) as Pool[]).map(
-    (name): PoolState<Trial> => ({ name, share: shares[name], entries: [], takenCount: 0 }),
+  private readonly pools = (Object.keys(poolRules) as Pool[]).map(
+    (name): PoolState<Trial> => ({
+      name,
+      share: poolRules[name].share,
+      entries: [],
+      takenCount: 0,
+    }),
   )
-  private readonly pairs = this.pools.filter(({ name }) => pairPools.includes(name))
-  private readonly singles = this.pools.filter(({ name }) => !pairPools.includes(name))
-  private readonly main = this.pools.filter(({ name }) => getTier(name) === 'main')
+  private readonly pairs = this.pools.filter(({ name }) => poolRules[name].hasPairs)
+  private readonly singles = this.pools.filter(({ name }) => !poolRules[name].hasPairs)
+  private readonly main = this.pools.filter(({ name }) => poolRules[name].tier === 'main')
   private readonly supplements = this.pools.filter((pool) => !this.main.includes(pool))
   private groupSizes = new Map<string, number>()
   /** These follow when all pools are empty. */
@@ -154,12 +167,14 @@ export class TrialQueue<Trial> {
     return this.singles.some(hasTrials)
   }
 
-  /** The first tier that has trials left. Postponed trials count as `main`, once they are due. */
+  /**
+   * The tier of a required pool, or else the first that has trials left. Postponed trials count as
+   * `main`, once they are due.
+   */
   get firstTier(): Tier {
-    const pools = this.pools.filter(hasTrials)
-    // However small the budget is, the search goes on until the pauses have had their turn.
-    if (pools.some(({ name }) => name === 'pauses')) return 'perSite'
-    return tiers.find((tier) => pools.some(({ name }) => getTier(name) === tier)) ?? 'main'
+    const rules = this.pools.filter(hasTrials).map(({ name }) => poolRules[name])
+    const required = rules.find(({ isRequired }) => isRequired)
+    return required?.tier ?? tiers.find((tier) => rules.some((it) => it.tier === tier)) ?? 'main'
   }
 
   save(): QueueState<Trial> {
@@ -200,14 +215,11 @@ function hasTrials({ entries }: PoolState<unknown>): boolean {
   return entries.length > 0
 }
 
-/**
- * A lost reply gives the simplest report, so the pool `calls` begins. A late request gives a simpler
- * one than a stalled request, or a pause, so those pools wait for one round of the others.
- */
+/** Returns the round in which a pool's next trial is due. */
 function getTurn({ name, share, takenCount }: PoolState<unknown>): number {
-  if (name === 'stalls') return 1 + takenCount / share
-  if (name === 'pauses') return 1
-  return (takenCount + (name === 'calls' ? 0 : 1)) / share
+  const { firstTurn } = poolRules[name]
+  if (firstTurn === undefined) return (takenCount + 1) / share
+  return share === 0 ? firstTurn : firstTurn + takenCount / share
 }
 
 function selectNextPool<Trial>(pools: readonly PoolState<Trial>[]): PoolState<Trial> | undefined {
