@@ -21,6 +21,7 @@ export interface ShrinkContext {
   readonly eventsMax: number
   /** Constant message latencies to try instead of the random network, in µs. */
   readonly fixedLatencies: readonly Micros[]
+  readonly listShortcuts: Scenario['listShortcuts']
   readonly trials: TrialRunner
   readonly control: ControlCheck
   readonly trialLog: TrialLog

@@ -76,8 +76,7 @@ export class OperationShrinker {
    */
   takeShortcuts(): void {
     const { best } = this
-    const { scenario, trials, trialLog } = this.context
-    const { listShortcuts } = scenario
+    const { listShortcuts, trials, trialLog } = this.context
     if (listShortcuts === undefined) return
     const countEvents = (plan: Plan) =>
       best.stop() ? null : trialLog.replayOrCompute(() => trials.findViolation(plan)?.event ?? null)

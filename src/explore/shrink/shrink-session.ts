@@ -70,6 +70,11 @@ export interface ShrinkOptions {
   readonly others?: (stop: () => boolean) => readonly Plan[]
 }
 
+export interface SessionOptions extends ShrinkOptions {
+  /** Leaves out the scenario's `listShortcuts`. */
+  readonly skipsShortcuts?: boolean
+}
+
 /** Steering may do this fraction of the work that preceded it, and at least `min` events. */
 const steeringBudget = { fraction: 0.1, min: 30_000 }
 
@@ -89,7 +94,7 @@ export class ShrinkSession {
   private calmTrials = 0
   private cutRandom: Random | undefined
   private readonly violation: Violation
-  private readonly options: ShrinkOptions
+  private readonly options: SessionOptions
   private readonly context: ShrinkContext
   /** Only the count is retained, since the messages may be large. */
   private readonly messageCount: number
@@ -104,7 +109,7 @@ export class ShrinkSession {
     declared: Scenario,
     plan: Plan,
     property: string,
-    options: ShrinkOptions,
+    options: SessionOptions,
     silence?: SilenceTest,
   ) {
     const { stop, vitals, cache } = options
@@ -136,6 +141,7 @@ export class ShrinkSession {
       original: { plan, at: violation.at },
       eventsMax: options.mustNotLengthen ? violation.event : Infinity,
       fixedLatencies,
+      listShortcuts: options.skipsShortcuts ? undefined : scenario.listShortcuts,
       trials: new TrialRunner(scenario, violation, vitals).useCache(cache),
       control: new ControlCheck(scenario, plan, violation, {
         network,

@@ -7,7 +7,12 @@ import { recordSteps } from '../steps/record-steps.ts'
 import { sliceSteps } from '../steps/slice.ts'
 import { supportsSteps } from '../steps/step.ts'
 import { shrinkWithShortDeadline } from './short-deadline.ts'
-import { type ShrinkOptions, ShrinkSession, type Shrunk } from './shrink-session.ts'
+import {
+  type SessionOptions,
+  type ShrinkOptions,
+  ShrinkSession,
+  type Shrunk,
+} from './shrink-session.ts'
 import { restrictToProperty } from './trial-runner.ts'
 
 export const shrinkOptionsSchema: is.Shape<ShrinkOptions> = {
@@ -44,9 +49,8 @@ export function shrink(
   is.options<ShrinkOptions>(shrinkOptionsSchema)(options, 'shrink()')
   const draft = shrinkWithShortDeadline(scenario, plan, property, options)
   // The draft has tried the shortcuts, each of which would now wait for the full deadline.
-  const { listShortcuts: _, ...withoutShortcuts } = scenario
-  const rest = draft === null ? scenario : withoutShortcuts
-  const shrunk = shrinkFully(rest, draft?.plan ?? plan, property, options)
+  const sessionOptions = { ...options, skipsShortcuts: draft !== null }
+  const shrunk = shrinkFully(scenario, draft?.plan ?? plan, property, sessionOptions)
   if (draft?.plan !== shrunk.from) return shrunk
   return { ...shrunk, from: plan, before: draft.before, trials: draft.trials + shrunk.trials }
 }
@@ -55,7 +59,7 @@ function shrinkFully(
   scenario: Scenario,
   plan: Plan,
   property: string,
-  options: ShrinkOptions,
+  options: SessionOptions,
 ): Shrunk {
   const sessions: ShrinkSession[] = []
   const createSession = (candidate: Plan) => {
