@@ -4,8 +4,8 @@ import type { IgnoredMessages } from '../simulator/simulation/recording/statisti
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 
 /**
- * Returns one warning per message type that a node received but has no handler for. Nodes with no
- * handlers at all are skipped.
+ * Returns one diagnostic per message type that a node received but has no handler for. Nodes with
+ * no handlers at all are skipped.
  */
 export function describeIgnoredMessages(
   scenario: Scenario,

@@ -36,7 +36,7 @@ import { nameCurrentCall } from './vitest/vitest-state.ts'
  * rejects with its error, after shrinking, explaining and saving the failure; the error has that
  * run's `seed`, `hash` and `plan`.
  *
- * A test that ends before the promise has settled fails, so return or await it.
+ * It also rejects if it checked nothing. Return or await it, or the test fails.
  *
  * The body runs many times, so it must create all its mutable state itself. The real event loop
  * turns between runs, and they stop if the test is cancelled. From this call on, the process reaches

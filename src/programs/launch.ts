@@ -19,8 +19,8 @@ export interface ProgramOptions<State extends object = Record<string, unknown>> 
   /** Command-line arguments, or a function from the node's ID to them. */
   readonly args?: readonly string[] | ((self: NodeId) => readonly string[])
   /**
-   * Environment variables, or a function from the node's ID to them. The real environment is not
-   * inherited. `HOSTNAME` is the node's ID. With `cwd`, there are also `PWD` and `PATH`.
+   * Environment variables, or a function from the node's ID to them. None is inherited. `HOSTNAME`
+   * is the node's ID, `TZ` sets the time zone, and `cwd` adds `PWD` and `PATH`.
    */
   readonly env?:
     | Readonly<Record<string, string>>

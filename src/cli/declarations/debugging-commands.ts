@@ -58,10 +58,10 @@ export function addDebugCommands(program: Command): void {
   program
     .command('explain')
     .description('shrink a failure to a minimal counterexample and explain it')
-    .argument('<scenario, token or file>', 'a scenario with --seed, or a saved failure')
+    .argument('<scenario, token or file>', 'a scenario with --seed, a saved failure or a plan')
     .argument(
       '[scenarios...]',
-      'where to find the scenario of a saved failure (default: look it up by name)',
+      'where to find the scenario of a failure or plan (default: look it up by name)',
     )
     .option('--seed <seed>', 'the failing seed')
     .option(...PARAM_OPTION)

@@ -60,7 +60,7 @@ const flagsByGroup: Readonly<Record<string, readonly Flag[]>> = {
     ['--until <time>', 'end each run early, such as 500ms; a pass is then undecided'],
   ],
   'Extra checks': [
-    ['--strict', 'exit 2 if a fault was never injected or a property was never exercised'],
+    ['--strict', 'exit 2 if any fault or property was not exercised, without exceptions'],
     ['--check-determinism', 'run every seed twice, and name the first event that differs'],
   ],
   Output: [

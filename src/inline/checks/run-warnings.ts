@@ -27,7 +27,7 @@ export function warnOfMissingValues(
     })
 }
 
-/** Warns of what the end of a run cuts short. */
+/** Reports what the end of a run cuts short. */
 export function warnOfUnfinishedWork(test: Incarnation, watchers: Watchers): void {
   warnOfUncheckedMessage(test, watchers)
   if (test.unawaited!.size > 0)
@@ -122,7 +122,7 @@ export function warnOfIneffectiveFault(fault: Fault, { nodes }: Scenario): void 
     emitDiagnostic({ code: 'ignored-input', subject: `fault ${fault.type}`, message })
 }
 
-/** Returns a handle that warns of `handle.field` in place of `handle.value.field`. */
+/** Returns a handle that reports `handle.field` in place of `handle.value.field`. */
 export function watchHandleFields<Handle extends object>(
   handle: Handle,
   getValue: () => unknown,

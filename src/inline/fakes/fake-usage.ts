@@ -1,4 +1,4 @@
-// What a run has done with its fakes, for the warnings of a pass and the advice of a failure.
+// What a run has done with its fakes, for the diagnostics of a pass and the advice of a failure.
 
 import { type Diagnostic, emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { isThenable } from '../../simulator/node/step.ts'

@@ -15,7 +15,7 @@ import { PURE_GLOBALS } from '../loader/lowering.ts'
 import { asyncBodies, asyncFunctionPrototype } from '../loop/coroutines.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { ProgramFunction, setFunctionCompiler } from '../realm/function-constructor.ts'
-import { intl, withUtcDates } from '../realm/locale.ts'
+import { intl, withProgramDates } from '../realm/locale.ts'
 import { evaluateGlobally, runtime } from '../realm/lowered-operations.ts'
 import { portableMath } from '../realm/math.ts'
 import { share } from '../realm/patches.ts'
@@ -143,7 +143,7 @@ const sharedGlobals = {
     get: (target, name) => (name === 'timeout' ? timeout : Reflect.get(target, name)),
   }),
   Intl: intl,
-  structuredClone: withUtcDates(structuredClone),
+  structuredClone: withProgramDates(structuredClone),
   Atomics: withOverrides(Atomics, {
     wait,
     waitAsync: unsupported('Atomics.waitAsync', 'wait with a timer'),

@@ -16,7 +16,7 @@ import { HttpServer } from '../http/server.ts'
 import { ServerResponse } from '../http/server-response.ts'
 import { unsupportedAdvice } from '../http2/host.ts'
 import { createProgramHttp2 } from '../http2/program-http2.ts'
-import { withUtcDates } from '../realm/locale.ts'
+import { withProgramDates } from '../realm/locale.ts'
 import { DatagramSocket } from '../sockets/datagram-socket.ts'
 import { dns, dnsPromises } from '../sockets/dns.ts'
 import { Server } from '../sockets/server.ts'
@@ -258,7 +258,7 @@ export const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
         ...(refuseMember('v8.startupSnapshot', realModule.startupSnapshot, SKIP_ADVICE) as object),
         isBuildingSnapshot: () => false,
       },
-      deserialize: withUtcDates(realModule.deserialize as AnyFunction),
+      deserialize: withProgramDates(realModule.deserialize as AnyFunction),
     }),
     pure: /erialize/,
   },

@@ -58,7 +58,7 @@ for (const name of Object.getOwnPropertyNames(Intl)) {
  * Wraps a native cloning function so that the dates in its result use the program's time zone
  * instead of the real machine's.
  */
-export function withUtcDates(copy: (...args: never[]) => unknown): typeof copy {
+export function withProgramDates(copy: (...args: never[]) => unknown): typeof copy {
   return (...args) => {
     const result = copy(...args)
     const values = new Set([result])

@@ -3,7 +3,7 @@
 import { getEventListeners } from 'node:events'
 import { currentProcess, perProcess } from '../emulated-process.ts'
 import { handleRef, withHandleRef } from '../loop/handle-ref.ts'
-import { withUtcDates } from '../realm/locale.ts'
+import { withProgramDates } from '../realm/locale.ts'
 import { defineEventHandlers, MessageEvent } from './events.ts'
 
 type Listener = (...args: unknown[]) => void
@@ -11,7 +11,7 @@ type Listener = (...args: unknown[]) => void
 /** Virtual time until a message arrives, in µs. It must advance for a program that polls. */
 const DELIVERY_LATENCY = 20
 
-const cloneMessage = withUtcDates(structuredClone) as (value: unknown) => unknown
+const cloneMessage = withProgramDates(structuredClone) as (value: unknown) => unknown
 
 function deliverLater(deliver: () => void): void {
   currentProcess().schedule('system', DELIVERY_LATENCY, deliver)

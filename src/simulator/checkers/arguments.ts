@@ -41,7 +41,7 @@ export function validateProperty(
 const comparedRunsMax = 8
 
 /**
- * Wraps a property's `memory`, to warn of a primitive, which no observer can update, and of a
+ * Wraps a property's `memory`, to report a primitive, which no observer can update, and a
  * memory, or a field of one, that keeps what an earlier run has put there.
  */
 export function guardMemory<Memory>(name: string, memory: () => Memory): () => Memory {

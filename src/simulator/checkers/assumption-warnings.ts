@@ -21,8 +21,8 @@ export function warnOfAssumption({ name }: Property, assumption: string, predica
 }
 
 /**
- * Warns if an output does not repeat a value that its operation wrote or sent. Checkers read writes
- * from the output, as Jepsen's do, and a correct client may rely on that.
+ * Reports an output that does not repeat a value that its operation wrote or sent. Checkers read
+ * writes from the output, as Jepsen's do, so the test is then undecided.
  */
 export function warnOfAlteredWrites(property: Property, history: History): void {
   for (const { input, output, outcome } of history as History<{ value?: string[] }, string[]>)

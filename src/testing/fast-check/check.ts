@@ -77,7 +77,7 @@ import {
  * ```ts
  * it('is safe', () => check(lock, { runs: 100 }))
  * ```
- * @throws Error with the minimal counterexample, its explanation, and how to replay it.
+ * @throws Error if the test fails, with its explained counterexample, or is undecided.
  * @throws UsageError for an `assert` that is asynchronous or returns something other than a
  *   boolean.
  */

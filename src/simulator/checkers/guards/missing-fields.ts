@@ -6,7 +6,7 @@ import type { AnyMessage } from '../../node/context.ts'
 const eventFields = ['node', 'value', 'from', 'to', 'message', 'time']
 
 /**
- * Warns if a trace property reads a field that an event lacks, such as `output.type` for
+ * Reports a trace property that reads a field that an event lacks, such as `output.type` for
  * `output.value.type`. Only the first event of each type is watched.
  */
 export class MissingFieldWatcher {

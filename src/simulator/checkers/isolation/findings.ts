@@ -51,7 +51,7 @@ export interface IsolationResult {
   /** `false` if the budget ran out before the smallest cycle of every kind was found. */
   readonly complete: boolean
   /**
-   * `false` if the history cannot be checked, because a value was written twice or `null` was
+   * `false` if the history cannot be checked, because `null`, an initial value or a duplicate was
    * written. See `reason`.
    */
   readonly judged: boolean

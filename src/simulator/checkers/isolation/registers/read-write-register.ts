@@ -75,8 +75,7 @@ const checkOptions = is.options<RegisterOptions>(registerChecks)
 
 /**
  * Checks a history of register transactions (`Transaction<ReadWrite>`) for the anomalies of Adya
- * and Elle. Each value may be written to a key only once. `null` is the initial value and must not
- * be written.
+ * and Elle. Each value may be written to a key only once, and `null` or its initial value never.
  * @throws UsageError if an operation is not such a transaction.
  */
 export function checkReadWriteRegister(
