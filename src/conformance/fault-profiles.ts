@@ -105,7 +105,7 @@ const kindsByProfile = {
 
 /**
  * A value of a suite's parameter `faults`. In `minority-down`, crashed nodes never restart. In
- * `sequences`, each fault strikes during the reaction to the previous one.
+ * `sequences`, each fault is injected during the reaction to the previous one.
  */
 type SeededProfile = 'none' | 'minority-down' | 'sequences' | keyof typeof kindsByProfile
 

@@ -78,7 +78,7 @@ function createCrashStage(totalFailurePercent: number): Stage {
 }
 
 const sequences: readonly Sequence[] = [
-  // Cascading crashes: whoever reacts to a crash crashes too.
+  // Cascading crashes: a node that reacts to a crash crashes too.
   { needs: ['crashes'], stages: [0, 20, 70].map(createCrashStage) },
   // A node freezes in the middle of an exchange. The others move on, and restart just before its
   // outdated messages arrive, so that only what they have persisted can reject those.

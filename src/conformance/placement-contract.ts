@@ -33,7 +33,7 @@ export type PlacementBuilder = (
   members: readonly string[],
 ) => ReturnType<PlacementFunction> | MutablePlacement
 
-/** The suite has found a breach of the contract. The message continues "the placement". */
+/** The suite has found a violation of the contract. The message continues "the placement". */
 export class ContractError extends Error {}
 
 /** The form of a placement. If none could be built, it is taken to be a plain function. */

@@ -90,7 +90,7 @@ export function simulateVariants(
     files.hasTitle || (save !== true && typeof corpus !== 'string'),
     "simulated() cannot tell which test called it, and so cannot save failures. Add the option title: '…'.",
   )
-  // A suite catches the errors of an adapter on purpose, and judges them by its model.
+  // A suite catches the errors of an adapter on purpose, and checks them against its model.
   const testFiles = vary ? null : listUserFiles(call?.file)
   const outerProperty = enterOuterProperty(call?.name, files.name)
   const jobSettings = readJobSettings(jobs, outerProperty !== undefined)

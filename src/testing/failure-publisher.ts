@@ -180,8 +180,11 @@ export class FailurePublisher {
       const { plan, violation } = explanation
       const recording =
         page.recording ?? recordRun(restrictToProperty(scenario, violation.property), plan)
-      const told = toViewerExplanation(explanation, recording, [...userFiles, ...listLoadedFiles()])
-      const origin = { engine: version, scenario: name, notLive, commands: [], told }
+      const explained = toViewerExplanation(explanation, recording, [
+        ...userFiles,
+        ...listLoadedFiles(),
+      ])
+      const origin = { engine: version, scenario: name, notLive, commands: [], explained }
       const html = renderReportHtml(recording, origin, null, {
         explained: { scenario, explanation },
         filter: this.filter,

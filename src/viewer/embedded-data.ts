@@ -28,7 +28,7 @@ declare global {
 export async function readEmbeddedData(): Promise<EmbeddedData> {
   const origin = deserialize(readElementText('lightcone-origin')) as ReportOrigin
   const recording = globalThis.lightconeRecording ?? (await readRecording('lightcone-recording'))
-  const shrunk = origin.told?.plan ? await readRecording('lightcone-shrunk') : null
+  const shrunk = origin.explained?.plan ? await readRecording('lightcone-shrunk') : null
   return { origin, recording, shrunk, live: globalThis.lightconeLive ?? null }
 }
 

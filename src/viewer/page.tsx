@@ -42,7 +42,7 @@ export function Page({
       <TopBar />
       <Headline />
       {viewer.showsSummary.value ? (
-        <SummaryScreen failure={viewer.embedded.origin.told!} />
+        <SummaryScreen failure={viewer.embedded.origin.explained!} />
       ) : (
         <TraceScreen viewer={viewer} />
       )}

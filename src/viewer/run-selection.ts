@@ -55,10 +55,10 @@ export class RunSelection {
   })
   /** Marks the entries of the explanation, if the run that it describes is shown alone. */
   readonly stepEntries = computed(() => {
-    const steps = this.origin.told?.steps ?? []
+    const steps = this.origin.explained?.steps ?? []
     const isShown = this.run.value === this.explained && this.otherRun.value === null
     return isShown && steps.length > 0
-      ? markStepEntries(steps, this.run.value, this.origin.told!.overview.steps)
+      ? markStepEntries(steps, this.run.value, this.origin.explained!.overview.steps)
       : null
   })
   /** The message that each entry delivers or drops. */
@@ -75,17 +75,17 @@ export class RunSelection {
 
   constructor({ recording, shrunk: shrunkRecording, live, origin }: EmbeddedData) {
     this.origin = origin
-    const cited = origin.told?.overview.citedOperations
+    const cited = origin.explained?.overview.citedOperations
     this.original = createShownRun('original', recording, live, shrunkRecording ? [] : cited)
     this.shrunk =
       shrunkRecording &&
       createShownRun(
         'shrunk',
         shrunkRecording,
-        live?.restrictTo(origin.told!.property) ?? null,
+        live?.restrictTo(origin.explained!.property) ?? null,
         cited,
       )
-    this.explained = origin.told && (this.shrunk ?? this.original)
+    this.explained = origin.explained && (this.shrunk ?? this.original)
   }
 
   /**

@@ -138,8 +138,8 @@ export class Viewer {
     })
     this.viewport = new Viewport(this.runs, this.cursor)
     this.colours = new Colouring(this.runs)
-    this.steps = embedded.origin.told?.steps ?? []
-    this.summarySteps = embedded.origin.told?.overview.steps ?? []
+    this.steps = embedded.origin.explained?.steps ?? []
+    this.summarySteps = embedded.origin.explained?.overview.steps ?? []
     this.hasSummary = this.summarySteps.length > 0
     const hasRecordedStates = Boolean(this.runs.explained?.nodesWithFields.size)
     // The diagram needs the room on small screens, and beside the failure's steps or charts.
@@ -149,7 +149,8 @@ export class Viewer {
       !isCrowded && matchMedia('(min-width: 700px) and (min-height: 800px)').matches,
     )
     this.showFailure()
-    if (this.hasSummary) this.selectSummaryStep(findOpeningStep(embedded.origin.told!.overview))
+    if (this.hasSummary)
+      this.selectSummaryStep(findOpeningStep(embedded.origin.explained!.overview))
     this.showsSummary.value = this.hasSummary
     effect(() => {
       if (!this.isPlaying.value)

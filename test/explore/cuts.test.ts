@@ -29,7 +29,7 @@ it('check cuts time out of a run', { tags: 'slow' }, () => {
 it('the playground cuts time out of a run', { tags: 'slow' }, () => {
   const playable = new PlayableScenario(ticks, undefined, { engine: '', scenario: 'ticks' })
   const { origin } = playable.createTrace(playable.start({ plan }), plan, property, () => false)
-  expect(simulate(ticks, { plan: origin.told.plan }).endedAt).toBeLessThan(ms(100))
+  expect(simulate(ticks, { plan: origin.explained.plan }).endedAt).toBeLessThan(ms(100))
 })
 
 it('a lab cuts time out of a run with faults', () => {

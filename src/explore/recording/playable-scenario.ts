@@ -174,7 +174,7 @@ export class PlayableScenario {
     origin: {
       commands: never[]
       notLive: null
-      told: ExplainedFailure | null
+      explained: ExplainedFailure | null
       engine: string
       scenario: string
     }
@@ -184,14 +184,14 @@ export class PlayableScenario {
   } {
     const checked = liveScenario(property === null ? session.scenario : this.scenario, property)
     const recording = checked.record(plan)
-    const told =
+    const explained =
       property === null
         ? null
         : toExplainedFailure(explain(this.scenario, plan, property, { stop }), recording)
     return {
-      origin: { ...this.source, commands: [], notLive: null, told },
+      origin: { ...this.source, commands: [], notLive: null, explained },
       recording,
-      shrunk: told?.plan ? checked.record(told.plan) : null,
+      shrunk: explained?.plan ? checked.record(explained.plan) : null,
       live: checked,
     }
   }

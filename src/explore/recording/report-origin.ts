@@ -77,7 +77,7 @@ export interface ReportOrigin {
   /** Why the report does not embed the scenario's code; `null` if it does. */
   readonly notLive: string | null
   /** The explained failure, if the run failed. */
-  readonly told: ExplainedFailure | null
+  readonly explained: ExplainedFailure | null
   /** Whether a course shows the run to a student, who has no use for its seed, hash or link. */
   readonly isLesson?: boolean
 }

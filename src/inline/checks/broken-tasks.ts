@@ -7,7 +7,7 @@ import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { parseFrames } from '../../simulator/kernel/stack-frames.ts'
 import type { RunState } from '../run/run-state.ts'
 
-/** For each task, its error in words, or `null` if it has succeeded at least once. */
+/** For each task, the text of its error, or `null` if it has succeeded at least once. */
 export type TaskOutcomes = ReadonlyMap<string, string | null>
 
 export function noteTaskError(run: RunState, task: string, error: unknown): void {

@@ -82,7 +82,7 @@ async function createRunPage(
     scenario,
     commands: [],
     notLive: null,
-    told: null,
+    explained: null,
     isLesson: true,
   }
   const { world, property, plan } = run

@@ -44,7 +44,7 @@ export function registerClient<Options extends RegisterClientOptions>(
   operations: (
     options: Options,
     random: Random,
-    outlook: WorkloadContext,
+    context: WorkloadContext,
   ) => PlannedOperation<RegisterInput>[]
   boot(state: RegisterClient, ctx: Context<never, Options, 'next', never>): void
   timeout: { next(state: RegisterClient, ctx: Context<never, Options, 'next', never>): void }

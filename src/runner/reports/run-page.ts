@@ -84,7 +84,7 @@ export async function runAndRenderReport(
       },
     }),
     notLive: problem,
-    told: failure,
+    explained: failure,
   }
   const explained = explanation && { scenario, explanation }
   const html = renderReportHtml(recording, origin, code, { shrunk, isServed, explained, vitals })

@@ -27,7 +27,7 @@ import {
  * a `CheckResult`: `true`, `false` or a message that describes the violation.
  *
  * Given a record of kinds, as for `always`, `view` receives the states of all their nodes, and must
- * return plain data. The predicate then judges each step of the whole system, as in a refinement.
+ * return plain data. The predicate then checks each step of the whole system, as in a refinement.
  *
  * @throws UsageError during the run if the predicate uses a part of `before` that cannot be copied,
  *   such as an object with private fields, and the run sees that part change in place.

@@ -90,7 +90,7 @@ const checkOptions = is.options<FaultTriggerOptions>({
  * in `memory`.
  * @throws UsageError for invalid options.
  * @example
- * faultTrigger('crash whoever leads', {
+ * faultTrigger('crash each leader', {
  *   every: seconds(1),
  *   onTimer({ latest }) {
  *     const leader = latest('leads')

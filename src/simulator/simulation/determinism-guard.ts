@@ -70,7 +70,7 @@ export function setSelfGuardingGlobals(replacements: WeakSet<object> | undefined
   selfGuardingGlobals = replacements
 }
 
-/** The traps refer to `Date`, so whoever replaces that between two runs must call this. */
+/** The traps refer to `Date`, so code that replaces it between two runs must call this. */
 export function resetTraps(): void {
   if (guardDepth === 0) traps = null
 }

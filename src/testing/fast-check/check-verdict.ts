@@ -40,7 +40,7 @@ export function concludeCheck(
     (plan !== undefined && findPlanSource(plan)?.constraints.operations !== undefined)
   const isOfOneProperty = assert !== undefined && !hasAssertion
   const needsGoals = !isConstrained && path === undefined && !isOfOneProperty
-  const judged: Scenario = {
+  const checked: Scenario = {
     ...withoutDistributions(scenario),
     ...(!needsGoals && { violates: [], reaches: [] }),
   }
@@ -48,7 +48,7 @@ export function concludeCheck(
   const tolerates: TolerableReason[] = hasAssertion ? ['violated', 'undecided-runs'] : []
   if (findings.results.interrupted || batch.seeds < (scenario.seeds ?? 0))
     tolerates.push('not-shown', 'not-reached')
-  const decision = decideCampaign(judged, batch, {
+  const decision = decideCampaign(checked, batch, {
     extent: path !== undefined ? 'sample' : hasOtherFaults ? 'part' : 'whole',
     hasOtherCheck: hasAssertion,
     isOfOneProperty: assert !== undefined,
@@ -61,7 +61,7 @@ export function concludeCheck(
     scenario.seeds === undefined
   )
     return 'too few plans'
-  const error = reportDecision(decision, describeReasons(judged, batch, decision))
+  const error = reportDecision(decision, describeReasons(checked, batch, decision))
   if (error !== null) throw error
   printCallCoverage(scenario, batch)
   if (campaign.tally.longRuns) console.log(formatLongRuns(campaign.tally))

@@ -53,7 +53,7 @@ export function Overlay({
         aria-hidden="true"
       >
         {divergence !== null && divergence < run.timeline.length && (
-          <g class="parting">
+          <g class="divergence">
             <line
               x1={entryToX(scene, divergence)}
               x2={entryToX(scene, divergence)}

@@ -23,14 +23,14 @@ export function Headline(): JSX.Element | null {
   if (runs.branchRun.value !== null && !showsSummary.value) return null
   const [violation] = runs.baseline.value.recording.violations
   // The explanation describes one run, usually the shrunk one.
-  const overview = showsExplainedRun.value ? embedded.origin.told?.overview : undefined
+  const overview = showsExplainedRun.value ? embedded.origin.explained?.overview : undefined
   if (violation === undefined && overview === undefined) return null
   // The source pane has the code that a headline quotes.
   const headline = overview?.headline.split(', in `')[0] ?? violation!.message.split('\n', 1)[0]!
   const [opening, ...lines] = overview
     ? listMessageLines(overview)
     : ['', ...violation!.message.split('\n').slice(1)]
-  const { property } = overview === undefined ? violation! : embedded.origin.told!
+  const { property } = overview === undefined ? violation! : embedded.origin.explained!
   return (
     <section class="failure" aria-label="What went wrong">
       <p class="headline">
@@ -55,7 +55,7 @@ function Causes({ summary }: { summary: FailureSummary }) {
       ? ending.slice(0, 1)
       : []
   const causes = introduction.filter((sentence) => !remarks.includes(sentence))
-  const bugs = useViewer().embedded.origin.told!.bugs.map(
+  const bugs = useViewer().embedded.origin.explained!.bugs.map(
     ({ name, brokenRule }) => `Planted bug “${name}”: ${brokenRule.replaceAll('`', '')}`,
   )
   const sentences = [...outcome, ...bugs, ...causes, ...departures]

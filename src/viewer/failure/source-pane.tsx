@@ -18,7 +18,7 @@ export function SourcePane({
   locations: readonly string[]
   summaryIndex: number
 }): JSX.Element | null {
-  const failure = useViewer().embedded.origin.told
+  const failure = useViewer().embedded.origin.explained
   const code = useRef<HTMLPreElement>(null)
   const [chosen, choose] = useState<string>()
   const [imported, chooseImported] = useState('')

@@ -86,7 +86,7 @@ function StepContent({
 
 function StepText({ step, departure }: { step: FailureStep; departure: string | undefined }) {
   const { at, text, source, entries } = step
-  const { necessary } = useViewer().embedded.origin.told!
+  const { necessary } = useViewer().embedded.origin.explained!
   const location = source?.split(/[\\/]/).at(-1)
   return (
     <span>

@@ -37,7 +37,7 @@ export function FailureRateCurve({
   // run to completion (state 'whole').
   const turningPoint = toX(getTransitionEntry(findTurningPoint(samples)))
   return (
-    <svg class="outlook" viewBox="0 0 100 100" preserveAspectRatio="none">
+    <svg class="failure-rate" viewBox="0 0 100 100" preserveAspectRatio="none">
       <title>
         How many of {futuresPerSample} futures fail:{' '}
         {samples.map(({ at, failed }) => `${failed} from ${formatTime(at)} on`).join(', ')}

@@ -51,7 +51,7 @@ export function InevitabilityPanel(): JSX.Element | null {
     <p class="inevitable" role="status">
       <FailureRateCurve isByEvent />
       <Button
-        class="told"
+        class="curve-text"
         title="Go to this point of the run"
         onClick={() =>
           viewer.select(getTransitionEntry(findDecisiveTransition(run, samples) ?? turningPoint))

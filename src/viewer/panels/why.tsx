@@ -19,7 +19,7 @@ export function Why(): JSX.Element {
   const viewer = useViewer()
   const { display } = viewer
   const { timeline } = viewer.run.value
-  const { told: explanation, notLive } = viewer.embedded.origin
+  const { explained: explanation, notLive } = viewer.embedded.origin
   // Each event's causal relation to the selected one: past, future or concurrent.
   const cone = viewer.cone.value
   return (

@@ -27,7 +27,7 @@ function readOrigin(file: string): {
   scenario: string
   commands: string[]
   notLive: string | null
-  told: unknown
+  explained: unknown
 } {
   const html = readFileSync(join(command.folder, file), 'utf8')
   return JSON.parse(/id="lightcone-origin">([^<]*)/.exec(html)![1]!)
@@ -74,7 +74,7 @@ describe('--report', () => {
       scenario: 'clock/it-ticks',
       commands: [`npx lightcone replay clock/it-ticks --seed ${seed}`],
       notLive: null,
-      told: {
+      explained: {
         story: expect.arrayContaining([
           { entry: expect.any(Number), text: expect.stringContaining('✗') },
         ]),
@@ -92,7 +92,7 @@ describe('--report', () => {
     saved.plan.faults = [{ at: 0, fault: { type: 'pause', node: 'n1', lasts: 1 } }]
     command.write('paused.json', JSON.stringify(saved))
     await command.run(['replay', 'paused.json', '--report', 'saved.html'])
-    expect(readOrigin('saved.html').told).toMatchObject({
+    expect(readOrigin('saved.html').explained).toMatchObject({
       plan: null,
       script: expect.arrayContaining([expect.stringContaining('pause n1')]),
     })
@@ -105,6 +105,6 @@ describe('--report', () => {
     )
     const passing = [...Array(30).keys()].map((seed) => seed + 1).find((seed) => !failed.has(seed))!
     await command.run(['replay', 'clock', '--seed', String(passing), '--report', 'passing.html'])
-    expect(readOrigin('passing.html').told).toBeNull()
+    expect(readOrigin('passing.html').explained).toBeNull()
   })
 })

@@ -58,7 +58,7 @@ describe.each(gallery.map((playable) => [playable.lecture!.name, playable] as co
         expect(playable.createRecord(plan, property).messageDigest).toBe(digestMessage(message))
         let trials = 0
         const { origin } = playable.createTrace(session, plan, property, () => trials++ > 40)
-        expect(origin.told!.steps.length).toBeGreaterThan(0)
+        expect(origin.explained!.steps.length).toBeGreaterThan(0)
         expect(session.advance(at + ms(1))).toBe(true)
       })
 

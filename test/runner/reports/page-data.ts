@@ -47,6 +47,6 @@ export function readPage(url: string) {
   const html = readFileSync(new URL(url), 'utf8')
   const read = (id: string) => new RegExp(`id="lightcone-${id}">([^<]*)`).exec(html)![1]!
   const json = gunzipSync(Buffer.from(read('recording'), 'base64')).toString()
-  const { told } = deserialize(read('origin')) as ReportOrigin
-  return { html, failure: told!, recording: deserialize(json) as Recording }
+  const { explained } = deserialize(read('origin')) as ReportOrigin
+  return { html, failure: explained!, recording: deserialize(json) as Recording }
 }

@@ -54,7 +54,7 @@ export function repeat(random: Random, length: number, draw: (index: number) => 
   ]).flat()
 }
 
-/** Makes the cluster depend on the server that had this role, whoever leads by now. */
+/** Makes the cluster depend on the server that had this role, whichever leads by now. */
 export function handOver(role: Role): Step[] {
   return [
     { type: 'settle', rotation: 0, second: role },

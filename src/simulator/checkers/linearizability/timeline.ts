@@ -88,7 +88,7 @@ export function checkKeys(timelines: readonly Timeline<unknown, unknown>[]): voi
       (isSuspect && [READ, OVERWRITES].some((flag) => kinds.every((kind) => kind & flag)))
     )
       throw new UsageError(
-        `Expected reads and writes to give their keys alike, but the key of ${formatValue(input)} is ${key === '' ? 'missing' : typeof key === 'number' ? 'a string elsewhere' : 'a number elsewhere'}; correct the call that records it.`,
+        `Expected reads and writes to give their keys in the same way, but the key of ${formatValue(input)} is ${key === '' ? 'missing' : typeof key === 'number' ? 'a string elsewhere' : 'a number elsewhere'}; correct the call that records it.`,
       )
   }
 }

@@ -97,9 +97,9 @@ export function composeDefinition(
         throw new UsageError(
           `Expected the state of the node '${kind}' not to have a field named 'parts', which is reserved for nested protocols; rename it.`,
         )
-      // `part.initial` lists the instances that exist from the start; `unborn` creates one.
+      // `part.initial` lists the instances that exist from the start.
       const createInitial = (part: PartKind) =>
-        fromKeys(part.initial, (id) => part.unborn(id, undefined, options, self))
+        fromKeys(part.initial, (id) => part.createInitial(id, undefined, options, self))
       state.parts = Object.fromEntries(kinds.map((part) => [part.name, createInitial(part)]))
       return state
     },

@@ -86,7 +86,7 @@ export class PartKind implements PartDescriptor, PartOwner {
   }
 
   /** Creates an instance in its initial state. `given` is its creation argument. */
-  unborn(id: string, given: unknown, options: unknown, self: string): PartInstance {
+  createInitial(id: string, given: unknown, options: unknown, self: string): PartInstance {
     const state = this.definition.initial(this.resolveOptions(id, given, options), self)
     return given === undefined ? { state } : { state, given }
   }
@@ -104,7 +104,7 @@ export class PartKind implements PartDescriptor, PartOwner {
     options: unknown,
     self: string,
   ): PartInstance {
-    const instance = this.unborn(id, given, options, self)
+    const instance = this.createInitial(id, given, options, self)
     Object.assign(instance.state, state)
     this.definition.holding?.revive(instance.state, this.resolveOptions(id, given, options), self)
     return instance

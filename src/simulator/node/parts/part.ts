@@ -174,8 +174,7 @@ export function parts<
           `Expected each of the parts '${name}' to have a name of its own, got '${id}' twice.`,
         )
       const { self, options } = toContext(ctx)
-      // `unborn` creates the instance's initial state.
-      instances[id] = kind.unborn(id, given, options, self)
+      instances[id] = kind.createInitial(id, given, options, self)
       getTaskQueue(toContext(ctx), name).push(() => kind.boot(state, toContext(ctx), id))
     },
     remove(state, ctx, id) {
