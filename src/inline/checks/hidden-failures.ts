@@ -9,6 +9,7 @@
 import { AssertionError } from 'node:assert'
 import { types } from 'node:util'
 import { formatRunName } from '../../explore/run-name.ts'
+import { className } from '../../simulator/data/kind.ts'
 import {
   applyLevels,
   type Diagnostic,
@@ -16,11 +17,13 @@ import {
   emitFailureHint,
   isErrorLevel,
 } from '../../simulator/kernel/diagnostics.ts'
+import { UnavailableStateError } from '../../simulator/kernel/errors.ts'
 import { isUserPath, parseFrames, type StackFrame } from '../../simulator/kernel/stack-frames.ts'
 import type { SimulatedEnvironment } from '../../simulator/simulation/loop/simulated-environment.ts'
-import type { VirtualFunction } from '../globals/wrappers.ts'
+import { type VirtualFunction, wrap } from '../globals/wrappers.ts'
 import { isInCondition } from '../run/conditions.ts'
 import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
+import { getCurrentOwner } from '../run/ownership.ts'
 import type { RunState } from '../run/run-state.ts'
 import { type CapturedStack, captureStack, findUserFrame, withoutStacks } from '../stack-frames.ts'
 import { findCustomMatcherError, findVitestExports, isChaiError } from '../vitest/vitest-state.ts'
@@ -39,15 +42,44 @@ export function noteFailedAssertion(node: Incarnation, error: Error): void {
   const { run, name, eventCount } = node
   if (run.isAwaitingExits) return
   // vitest itself reports the failure of `expect.soft`.
-  const isExcused = !(error instanceof AssertionError) && run.latestExpect?.soft === true
-  const isReplaceable = !(error instanceof AssertionError) && !isChaiError(error)
+  const isExcused = !isOfAssert(error) && run.latestExpect?.soft === true
+  const isReplaceable = !isOfAssert(error) && !isChaiError(error)
   run.failedAssertions.set(error, { node: name, eventCount, isExcused, isReplaceable })
+}
+
+/** A matcher may also fail with an ordinary error, as `toBeLessThan` does for `undefined`. */
+export function noteMatcherError(node: Incarnation, error: unknown): void {
+  // This one only postpones a condition, as when a table is locked.
+  if (error instanceof UnavailableStateError) return
+  if (types.isNativeError(error) && !node.run.failedAssertions.has(error))
+    noteFailedAssertion(node, error)
 }
 
 /** Call it if an error of chai comes from a comparison, and not from `expect.fail`. */
 export function noteFailedComparison({ run }: Incarnation, error: unknown): void {
   const failure = run.failedAssertions.get(error as Error)
   if (failure !== undefined) failure.isReplaceable = true
+}
+
+/** The errors of assertion libraries that do not belong to Node.js or the test runner. */
+const libraryErrors = new WeakSet<object>()
+
+/** Whether an error is that of a check which cannot be seen to pass, unlike an `expect`. */
+function isOfAssert(error: unknown): boolean {
+  return error instanceof AssertionError || libraryErrors.has(error as object)
+}
+
+/** The errors of chai capture their stack trace as they are constructed. */
+function captureStackTrace(original: object, self: unknown, [target, start]: unknown[]): void {
+  // V8 ignores a proxy, and would then include this frame.
+  const isStart = typeof start === 'function' && !types.isProxy(start)
+  Reflect.apply(original as () => void, self, [target, isStart ? start : captureStackTrace])
+  const node = getCurrentOwner() as Incarnation | null
+  const error = target as Error
+  if (node === null || className(error) !== 'AssertionError') return
+  if (isOfAssert(error) || isChaiError(error)) return
+  libraryErrors.add(error)
+  noteFailedAssertion(node, error)
 }
 
 const observedError = new Proxy(Error, {
@@ -62,8 +94,13 @@ const observedError = new Proxy(Error, {
   },
 })
 
+export function observeAssertionLibraries(realm: { readonly Error: object }): void {
+  wrap(realm.Error, 'captureStackTrace', { apply: captureStackTrace })
+}
+
 /** Makes the `super(…)` of the errors of `assert` and vitest's `expect` report to the current run. */
 export function observeAssertionErrors(): void {
+  observeAssertionLibraries(globalThis)
   for (const errorClass of [
     AssertionError,
     findVitestExports()?.chai?.AssertionError,
@@ -104,8 +141,8 @@ export function forgetInspectedError({ run }: Incarnation, value: unknown): void
   for (const [error, failure] of run.failedAssertions)
     if (isAbout(error)) failure.isReplaceable = false
   if (!run.failedAssertions.has(value as Error)) return
-  if (value instanceof AssertionError && value.operator !== 'fail')
-    run.failedAssertions.delete(value)
+  if (isOfAssert(value) && (value as AssertionError).operator !== 'fail')
+    run.failedAssertions.delete(value as Error)
 }
 
 /**
@@ -173,7 +210,7 @@ export function failIfHidden(
   if (testFiles === null || run.failure !== null || failedAssertions.size === 0) return
   if (!applyLevels([caughtCheck], levels).some(isErrorLevel)) return
   for (const [error, failure] of failedAssertions) {
-    if (error instanceof AssertionError && !failure.isExcused) {
+    if (isOfAssert(error) && !failure.isExcused) {
       const isInTest = listCallerPaths(error).map((path) => testFiles.includes(path))
       // An `assert` that passes cannot be observed. So it counts as retried if the body has caught
       // it without the help of another file, and has then waited.

@@ -7,7 +7,7 @@ import {
   excuseRetriedExpect,
   expectErrors,
   forgetInspectedError,
-  noteFailedAssertion,
+  noteMatcherError,
 } from '../checks/hidden-failures.ts'
 import { isMatcherWithArgument } from '../checks/matcher-arguments.ts'
 import { warnOfPromise } from '../checks/run-warnings.ts'
@@ -58,7 +58,7 @@ function callMatcher(
   if (modifiers.includes('rejects') && types.isPromise(value))
     value.catch((error) => node.run.expectError(error))
   const noteAndThrow = (error: unknown): never => {
-    if (types.isNativeError(error)) noteFailedAssertion(node, error)
+    noteMatcherError(node, error)
     throw error
   }
   try {

@@ -5,6 +5,7 @@
 import { types } from 'node:util'
 import { isDeterminismGuardActive } from '../../simulator/simulation/determinism-guard.ts'
 import { consoleMethods } from '../../simulator/simulation/simulated-console.ts'
+import { observeAssertionLibraries } from '../checks/hidden-failures.ts'
 import { refuseTemporalClock, wrapDateFormats } from '../globals/clocks.ts'
 import { wrapStackFormatter } from '../globals/stack-formatter.ts'
 import { type AnyFunction, wrap, wrapGetter } from '../globals/wrappers.ts'
@@ -115,6 +116,7 @@ export function wrapSandbox(sandbox: Sandbox): void {
   wrapDateFormats(sandbox)
   refuseTemporalClock(sandbox)
   wrapRaces(sandbox)
+  observeAssertionLibraries(sandbox)
   wrapStackFormatter(sandbox)
   wrapWebAssembly(sandbox)
   wrapGetter(sandbox.process, 'pid', () => process.pid)

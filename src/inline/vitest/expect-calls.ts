@@ -8,13 +8,16 @@ import {
   expectErrors,
   forgetInspectedError,
   noteFailedComparison,
+  noteMatcherError,
 } from '../checks/hidden-failures.ts'
 import { isMatcherWithArgument } from '../checks/matcher-arguments.ts'
 import { warnOfPromise } from '../checks/run-warnings.ts'
 import { addSpy } from '../globals/spies.ts'
-import { type VirtualFunction, wrapFunctions } from '../globals/wrappers.ts'
+import { type AnyFunction, type VirtualFunction, wrap, wrapFunctions } from '../globals/wrappers.ts'
+import type { Incarnation } from '../run/incarnation.ts'
+import { getCurrentOwner } from '../run/ownership.ts'
 import { withDeepStacks } from '../stack-frames.ts'
-import { findAssertionPrototype, listCustomMatchers } from './vitest-state.ts'
+import { findAssertionPrototype, isChaiError, listCustomMatchers } from './vitest-state.ts'
 
 interface Flags {
   object: unknown
@@ -60,11 +63,33 @@ const withTest: VirtualFunction = (node, _, callOriginal, assertion: { __flags: 
 }
 
 /** The frames of the wrapper must not displace the test's own from the stack trace of a failure. */
-const customMatcher: VirtualFunction = (node, _, callOriginal) =>
-  withDeepStacks(() => callMatcherWithChecks(node, callOriginal))
+const customMatcher: VirtualFunction = (node, _, callOriginal) => {
+  try {
+    return withDeepStacks(() => callMatcherWithChecks(node, callOriginal))
+  } catch (error) {
+    noteMatcherError(node, error)
+    throw error
+  }
+}
+
+function callBuiltInMatcher(matcher: AnyFunction, assertion: unknown, args: unknown[]): unknown {
+  try {
+    return Reflect.apply(matcher, assertion, args)
+  } catch (error) {
+    const node = getCurrentOwner() as Incarnation | null
+    // chai has started the stack trace at the matcher's caller, which is this function.
+    if (isChaiError(error)) Error.captureStackTrace(error as Error, callBuiltInMatcher)
+    else if (node !== null) noteMatcherError(node, error)
+    throw error
+  }
+}
+
+/** An inline snapshot finds its line by counting stack frames, so it must not be wrapped. */
+const isWrappable = (name: string) => /^to[A-Z]/.test(name) && !name.includes('Snapshot')
 
 export function observeExpectCalls(): void {
-  wrapFunctions(findAssertionPrototype() ?? {}, 'expect.', {
+  const prototype = findAssertionPrototype() ?? {}
+  wrapFunctions(prototype, 'expect.', {
     ...fromKeys(listCustomMatchers(), () => customMatcher),
     withTest,
     assert(node, args: unknown[], callOriginal, { __flags: flags }: { __flags: Flags }) {
@@ -86,4 +111,6 @@ export function observeExpectCalls(): void {
     throw: expectErrors,
     throws: expectErrors,
   })
+  for (const name of Object.keys(prototype).filter(isWrappable))
+    wrap(prototype, name, { apply: callBuiltInMatcher })
 }

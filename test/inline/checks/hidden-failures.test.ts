@@ -1,8 +1,11 @@
 import assert from 'node:assert'
+import { createRequire } from 'node:module'
 import { setTimeout as delay } from 'node:timers/promises'
-import { crash, ms, percentile } from 'lightcone'
+import { crash, ms, percentile, registerModel } from 'lightcone'
+import 'lightcone/vitest'
 import type { Sim } from 'lightcone/inline'
-import { assert as chaiAssert, expect, it, vi } from 'vitest'
+import { chai, assert as chaiAssert, expect, it, vi } from 'vitest'
+import { UnavailableStateError } from '../../../src/simulator/kernel/errors.ts'
 import { listWarnings, runOnce } from '../run-once.ts'
 import { retry, runJob, withdraw } from './other-code.ts'
 
@@ -32,6 +35,11 @@ expect.extend({
   },
   toFailLater: async () => ({ pass: false, message: () => 'planted' }),
 })
+
+/** A second copy of chai, which vitest does not know, like that of a project under mocha. */
+const otherChai: typeof chai = await import(
+  `${createRequire(import.meta.url).resolve('chai')}?copy`
+)
 
 const checks = {
   'a custom matcher': async () => expect(1).toFail(),
@@ -221,3 +229,88 @@ it('a later check replaces neither expect.fail nor the check of a stub', async (
 it.for(['hidden-failure', 'hidden-failure:assertion'])('the key %s accepts a caught check', (key) =>
   runOnce(() => runJob(checks.expect), { diagnostics: { [key]: 'off' } }),
 )
+
+const readOf = (output: number) => [
+  { process: 'a', input: { f: 'write', value: 1 }, invoked: 0, returned: 1, outcome: 'ok' },
+  { process: 'a', input: { f: 'read' }, output, invoked: 2, returned: 3, outcome: 'ok' },
+]
+
+/** Each check passes for 1. */
+const otherChecks: Record<string, (value) => unknown> = {
+  toBeLinearizable: (value) => expect(readOf(value)).toBeLinearizable(registerModel()),
+  toBeGreaterThan: (value) => expect(value).toBeGreaterThan(0),
+  'not.toMatch': (value) => expect(value && 'a').not.toMatch(/b/),
+  toHaveProperty: (value) => expect(value && { value }).toHaveProperty('value'),
+  'resolves.toBeLessThan': (value) => expect(Promise.resolve(value)).resolves.toBeLessThan(2),
+  "chai's expect": (value) => otherChai.expect(value).to.equal(1),
+  "chai's assert": (value) => otherChai.assert.isOk(value),
+}
+
+it.for(Object.entries(otherChecks))(
+  'a hidden failure of %s fails the run, whatever its error',
+  async ([, check]) => {
+    const findFor = (value?: number) =>
+      findMessage((node) => node.run(() => runJob(() => check(value))))
+    expect(await findFor()).toContain("This check failed on 'a'")
+    expect(await findFor(1)).toBeUndefined()
+  },
+)
+
+it.for(Object.entries(otherChecks))('%s may be polled, or expected to fail', async ([, check]) => {
+  const values = [undefined, 1]
+  const body = async () => {
+    let attempt = 0
+    await vi.waitFor(() => check(values[attempt++]))
+    await assert.rejects(async () => check(undefined))
+  }
+  expect(await findMessage(body)).toBeUndefined()
+})
+
+it('a retry of a matcher that rejects its value, or of chai, gets only a warning', async () => {
+  for (const check of [otherChecks.toBeGreaterThan, otherChecks["chai's expect"]]) {
+    const body = async () => {
+      for (const value of [undefined, 1])
+        try {
+          check(value)
+        } catch {
+          await delay(1)
+        }
+    }
+    expect(await findMessage(body)).toMatch(/^The test is undecided.*Ignore this/s)
+  }
+})
+
+it('a matcher of an invariant may meet a locked table', async () => {
+  const body = (_, sim: Sim) => {
+    let isLocked = true
+    const query = () => {
+      if (isLocked) throw new UnavailableStateError('locked')
+      return true
+    }
+    sim.always(() => expect(query).toSatisfy((read) => read()))
+    isLocked = false
+  }
+  expect(await findMessage(body)).toBeUndefined()
+})
+
+it('stack traces begin where they would without lightcone', async () => {
+  expect(otherChai.AssertionError).not.toBe(chai.AssertionError)
+  await runOnce(() => {})
+  const capture = (start?) => {
+    const holder = { stack: '' }
+    Error.captureStackTrace(holder, start)
+    throw holder
+  }
+  const throwers = [
+    capture,
+    () => capture(capture),
+    () => capture(new Proxy(capture, {})),
+    () => expect(1).toBe(2),
+  ]
+  for (const thrower of throwers) {
+    const { stack } = await Promise.resolve()
+      .then(thrower)
+      .catch((error) => error)
+    expect(stack.split('\n')[1]).toContain('hidden-failures.test.ts')
+  }
+})
