@@ -57,6 +57,8 @@ export function* listHeldObjects(
   const functions: object[] = []
   // A library may create hundreds of commands from one function.
   const repeatedFunctions: object[] = []
+  // A `WeakMap` cannot be listed. Its values are held for as long as their keys are.
+  const weakMaps: WeakMap<object, unknown>[] = []
   function enqueue(method: object): void {
     const source = Function.prototype.toString.call(method)
     if (sources.has(source)) repeatedFunctions.push(method)
@@ -68,6 +70,11 @@ export function* listHeldObjects(
     for (const value of pending) {
       if (!isReference(value) || visited.has(value)) continue
       visited.add(value)
+      for (const map of weakMaps) pending.push(readWeakEntry(map, value))
+      if (types.isWeakMap(value)) {
+        weakMaps.push(value)
+        for (const key of visited) pending.push(readWeakEntry(value, key))
+      }
       if (types.isProxy(value) && isOwnProxy?.(value)) pending.push(...listProxyParts(value))
       if (!mayHoldState(value)) continue
       if (typeof value === 'function') {
@@ -92,6 +99,8 @@ export function* listHeldObjects(
   }
   return false
 }
+
+const readWeakEntry = (map: object, key: object): unknown => WeakMap.prototype.get.call(map, key)
 
 /** Returns the first of the objects that the fake holds, or `unknown` if the search was cut short. */
 export function findHeld(fake: object, objects: readonly object[]): object | 'none' | 'unknown' {

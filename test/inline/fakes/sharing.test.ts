@@ -34,6 +34,34 @@ test.for<[string, (sim: Sim, counts: number[]) => Repository]>([
   expect(await listWarnings((sim) => changeAfterSave(sim.fake('db', create(sim, []))))).toEqual([])
 })
 
+test.for(['before', 'after'])(
+  'an unsaved change is refused if a WeakMap holds the row, and is found %s its key',
+  async (order) => {
+    const createBody = (copy: (row: Row) => Row) => (sim: Sim) => {
+      const store = new WeakMap<object, Row[]>()
+      const tenants = [[{}]]
+      const repository = {
+        async save(row: Row) {
+          store.set(order === 'before' ? tenants[0]![0]! : repository, [copy(row)])
+        },
+      }
+      return changeAfterSave(sim.fake('db', repository))
+    }
+    await expect(runOnce(createBody((row) => row))).rejects.toThrow(undelivered)
+    expect(await listWarnings(createBody(() => new PrivateCounter()))).toEqual([])
+  },
+)
+
+test('a row may change if it is only a key of a WeakMap', async () => {
+  const body = (sim: Sim) => {
+    const versions = new WeakMap<Row, object>()
+    return changeAfterSave(
+      sim.fake('db', { save: async (row: Row) => versions.set(row, { row }).has(row) }),
+    )
+  }
+  expect(await listWarnings(body)).toEqual([])
+})
+
 const ignoreFailedSave = (Entity: new () => Row) => async (sim: Sim) => {
   const db = sim.fake('db', new Store<Row>())
   const mailer = sim.fake('mailer', { async send(_: Row) {} })
