@@ -461,9 +461,21 @@ describe('a retry that counts twice after the timeout of a method with an async 
     expect(countVisit(false)).rejects.toThrow('expected 2 to be less than 2'),
   )
 
-  test(
-    'is missed if the method checks its signal first, as the manual says',
-    { tags: 'slow' },
-    () => countVisit(true),
+  test('is missed if the method checks its signal first, as a lock does', { tags: 'slow' }, () =>
+    countVisit(true),
   )
+})
+
+test('a call that outlasts its signal gets a note only if its callback is taken for a lock', async () => {
+  type Method = (signal: AbortSignal, work: () => Promise<unknown>) => Promise<unknown>
+  const run = (method: Method, time: number) =>
+    runOnce((sim) => sim.fake('api', { method }).method(abortAfter(time), () => sleep(100)), {
+      ...slowNetwork,
+      diagnostics: { 'ignored-signal': 'error' },
+    })
+  const checkFirst: Method = async (signal, work) => [signal.throwIfAborted(), await work()]
+  await expect(run(checkFirst, 350)).rejects.toThrow('[ignored-signal:api.method/callback]')
+  await run(checkFirst, 5_000)
+  await run(async (signal, work) => [await wait(1, signal), await work()], 350)
+  await run(async (signal, work) => [signal.aborted, await work(), signal.aborted], 350)
 })

@@ -5,6 +5,7 @@
 
 import { trackCallSignal } from '../../../programs/describe/unused-timeouts.ts'
 import { isObject } from '../../../simulator/data/kind.ts'
+import { emitDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import type { AbortReaction } from '../fake-discoveries.ts'
 import { noteIgnoredSignal } from '../fake-usage.ts'
 import type { MethodUse } from '../method-use.ts'
@@ -81,6 +82,8 @@ export class AbortableCall {
 
   /** Call it when the reply has arrived, or the connection is lost. */
   finish(): void {
+    if (this.isPending && this.use.hasAsyncCallback && this.execution?.signalUse.hasMissedAbort)
+      noteAssumedLock(this.name)
     this.isPending = false
   }
 
@@ -215,6 +218,15 @@ export class AbortableCall {
   private nameProbe(probe: string, { reason } = this.signal): string {
     return `how ${this.key} handles ${Object(reason).name ?? 'an abort'} (${probe})`
   }
+}
+
+/** No run can show whether an async callback holds a lock, or computes an update that can time out. */
+function noteAssumedLock(call: string): void {
+  emitDiagnostic({
+    code: 'ignored-signal',
+    subject: `${call}/callback`,
+    message: `a call of ${call} went on although its signal fired, because the method had checked the signal and then started an async callback, as a lock does. If the real call can still time out, this test has not tried that: remove the check from the fake (see docs/fake-rules.md#async-callbacks).`,
+  })
 }
 
 /** A connection needs no such function, because it is closed whenever its reply is lost. */

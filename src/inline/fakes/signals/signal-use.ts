@@ -40,6 +40,11 @@ export class SignalUse {
     return this.hasListened && this.listeners.size === 0
   }
 
+  /** Whether it has only checked the signal, and only before that had fired. */
+  get hasMissedAbort(): boolean {
+    return this.isUsed && !this.hasListened && !this.hasSeenAbort && hasFired(this.shown)
+  }
+
   observe(execute: () => Promise<unknown>): Promise<unknown> {
     const { signal, server } = this
     const uses = getOrCreate(runningUses, signal, () => wrapMembers(signal, server.run))
