@@ -4,7 +4,7 @@ import type { History, Operation } from '../history.ts'
 import { type Decision, decide } from './decision.ts'
 import type { Violation } from './format.ts'
 import type { Key, Model } from './model.ts'
-import { dropStaleHints } from './model-copies.ts'
+import { dropStaleHints, hasBuiltInStep } from './model-copies.ts'
 import type { Limits } from './search.ts'
 import { checkKeys, splitIntoTimelines, type Timeline } from './timeline.ts'
 import { explainViolation } from './violation.ts'
@@ -156,14 +156,26 @@ export function checkLinearizability<State, Input, Output>(
   return { verdict: 'linearizable', steps, ...(witness && { linearizations }) }
 }
 
-/** Gives `null` to each observation that completed without an output; see `Model.isObservation`. */
+/**
+ * Gives `null` to each observation that completed without an output; see `Model.isObservation`. A
+ * built-in model checks the output of an operation with an unknown name as that of a read, so all
+ * operations of that name are reads. For its updates, `null` says no more than nothing does.
+ */
 function fillEmptyOutputs<State, Input, Output>(
   history: History<Input, Output>,
   model: Model<State, Input, Output>,
 ): History<Input, Output> {
+  const getName = (input: Input) => (input as { readonly f: string }).f
+  const namesWithResult = new Set<string>()
+  const isBuiltIn = hasBuiltInStep(model)
+  if (isBuiltIn)
+    for (const { input, output } of history)
+      if ((output ?? null) !== null) namesWithResult.add(getName(input))
   const isEmpty = ({ input, output, outcome }: Operation<Input, Output>) =>
+    outcome === 'ok' &&
     // Built-in models also validate the operation here, so they see those with an output too.
-    outcome === 'ok' && model.isObservation?.(input, output) && output === undefined
+    (model.isObservation?.(input, output) || (isBuiltIn && namesWithResult.has(getName(input)))) &&
+    output === undefined
   if (!history.some(isEmpty)) return history
   return history.map((each) => (isEmpty(each) ? { ...each, output: null as Output } : each))
 }

@@ -5,7 +5,7 @@ import { invalidValue } from '../../options/messages.ts'
 import { impossible, type Key, type Model } from '../linearizability/model.ts'
 import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 import { isReadOperation } from './operation-names.ts'
-import { readSuccess } from './outputs.ts'
+import { checkUnconditionalOutput, readSuccess } from './outputs.ts'
 import { type RegisterInput, type RegisterOptions, register } from './register.ts'
 
 /** A register operation, or `cas`, which sets the register to `to` if it equals `from`. */
@@ -55,6 +55,7 @@ export function casRegister(
       // A string would be taken apart into its first two characters.
       if (input.f === 'cas' && typeof input.value === 'string')
         throw invalidValue('the value of a cas', '[from, to]', input.value)
+      if (input.f === 'write') checkUnconditionalOutput(input, output)
       return isReadOperation(input, output, 'read', ['write', 'cas']) || input.f === 'cas'
     },
     isRead: (input, output) => input.f === 'read' || (input.f === 'cas' && output === false),

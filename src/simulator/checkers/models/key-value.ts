@@ -6,6 +6,7 @@ import { impossible, type Key, type Model } from '../linearizability/model.ts'
 import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 import { normalizeKey } from './keys.ts'
 import { isReadOperation } from './operation-names.ts'
+import { checkUnconditionalOutput } from './outputs.ts'
 
 /**
  * Reads, replaces or appends to the value of `key`. `append` adds an element to a list, or a suffix
@@ -16,7 +17,10 @@ export type KeyValueInput =
   | { readonly f: 'write'; readonly key?: Key; readonly value: KeyValueState }
   | { readonly f: 'append'; readonly key?: Key; readonly value: unknown }
 
-/** A read returns the value, or `null` for the initial value. Other outputs are ignored. */
+/**
+ * A read returns the value, or `null` for the initial value. The output of an update is ignored, but
+ * `false` is a `UsageError` unless it is the update's value.
+ */
 export type KeyValueOutput = unknown
 
 /** A list or a string. */
@@ -52,7 +56,10 @@ export function keyValue(
       if (input.f === 'append') return appendTo(value, input.value)
       return output === undefined || equal(output ?? initial, value) ? value : impossible
     },
-    isObservation: (input, output) => isReadOperation(input, output, 'read', ['write', 'append']),
+    isObservation(input, output) {
+      if (input.f === 'write' || input.f === 'append') checkUnconditionalOutput(input, output)
+      return isReadOperation(input, output, 'read', ['write', 'append'])
+    },
     key: (input) => normalizeKey(input.key),
     isRead: (input) => input.f === 'read',
     // Marks blind writes, whose result does not depend on the state.

@@ -7,6 +7,7 @@ import { impossible, type Key, type Model } from '../linearizability/model.ts'
 import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 import { normalizeKey } from './keys.ts'
 import { isReadOperation } from './operation-names.ts'
+import { checkUnconditionalOutput } from './outputs.ts'
 
 /** Reads or writes one register. A read has the value `null` in the input. */
 type MultiRegisterMicroOperation =
@@ -73,12 +74,15 @@ export function multiRegister(
       }
       return after
     },
-    // Unlike `some`, `filter` validates every name.
-    isObservation: (input) =>
-      input.value.filter(
+    isObservation(input, output) {
+      checkUnconditionalOutput(input, output)
+      // Unlike `some`, `filter` validates every name.
+      const reads = input.value.filter(
         ([f, , value]) =>
           (f as string) === 'read' || isReadOperation({ f, value }, undefined, 'r', ['w']),
-      ).length > 0,
+      )
+      return reads.length > 0
+    },
     key: (input) => [...new Set(input.value.map(([, key]) => toRegisterKey(key)))],
     isRead: (input) => input.value.every(([f]) => f === 'r'),
     describeOperation: (input, output) =>

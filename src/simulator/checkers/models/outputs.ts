@@ -23,6 +23,18 @@ export function readSuccess(input: Input, output: unknown): boolean | null {
   throw createOutputError(input, output, 'true, false or nothing')
 }
 
+/**
+ * Checks the output of an update that the model always applies.
+ * @throws UsageError for `false`, which may mean a refusal, or only that the key was new.
+ */
+export function checkUnconditionalOutput(input: Input, output: unknown): void {
+  if (output !== false || isEcho(input, output)) return
+  throw new UsageError(
+    `Expected ${formatValue(input)} not to return false, because the model counts it as applied. Record a refused update as failed (ctx.fail), and an applied one without an output.`,
+    { code: 'invalid-value' },
+  )
+}
+
 export function createOutputError(input: Input, output: unknown, expected: string): UsageError {
   return new UsageError(
     `Expected the output of ${formatValue(input)} to be ${expected}, got ${formatValue(output)}. Record only the result, as in ctx.complete(operation, reply.result).`,

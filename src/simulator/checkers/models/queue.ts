@@ -10,6 +10,7 @@ import { ValueInterner } from '../linearizability/value-interner.ts'
 import { withDrainOrder } from './drain-order.ts'
 import { normalizeKey } from './keys.ts'
 import { isReadOperation } from './operation-names.ts'
+import { checkUnconditionalOutput } from './outputs.ts'
 import type { QueueInput, QueueOutput } from './queue-operations.ts'
 import { decideByOrder } from './queue-order.ts'
 
@@ -41,15 +42,12 @@ export function queue(options: QueueOptions = {}): QueueModel<readonly unknown[]
       // Whether an operation with the outcome `failed` could have failed in this state.
       mayFail: (queued, input) => input.f === 'enqueue' || queued.length === 0,
     }),
-    // Any other name is taken for a dequeue, which these are not.
-    isObservation: (input, output) =>
-      isReadOperation(
-        input,
-        output,
-        'dequeue',
-        ['enqueue'],
-        /^(peek|front|size|length)$/.test(input.f),
-      ),
+    isObservation(input, output) {
+      if (input.f === 'enqueue') checkUnconditionalOutput(input, output)
+      // Any other name is taken for a dequeue, which these are not.
+      const isAmbiguous = /^(peek|front|size|length)$/.test(input.f)
+      return isReadOperation(input, output, 'dequeue', ['enqueue'], isAmbiguous)
+    },
     key: (input) => normalizeKey(input.key),
     isRead: (input, output) => input.f === 'dequeue' && output === null,
     // A `null` from a dequeue means an empty queue. If it may instead be an enqueued value, a

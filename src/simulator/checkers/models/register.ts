@@ -5,6 +5,7 @@ import { impossible, type Key, type Model } from '../linearizability/model.ts'
 import { markAsBuiltIn } from '../linearizability/model-copies.ts'
 import { normalizeKey } from './keys.ts'
 import { isReadOperation } from './operation-names.ts'
+import { checkUnconditionalOutput } from './outputs.ts'
 
 /**
  * Reads or writes the register `key`, which may be omitted if there is only one. Values are any
@@ -14,7 +15,10 @@ export type RegisterInput =
   | { readonly f: 'read'; readonly key?: Key }
   | { readonly f: 'write'; readonly key?: Key; readonly value: unknown }
 
-/** A read returns the value; `undefined` is the same as `null`. The output of a write is ignored. */
+/**
+ * A read returns the value; `undefined` is the same as `null`. The output of a write is ignored, but
+ * `false` is a `UsageError` unless it is the value written.
+ */
 export type RegisterOutput = unknown
 
 export interface RegisterOptions {
@@ -41,7 +45,10 @@ export function register(
       if (input.f === 'write') return input.value ?? null
       return output === undefined || equal(output, value) ? value : impossible
     },
-    isObservation: (input, output) => isReadOperation(input, output, 'read', ['write']),
+    isObservation(input, output) {
+      if (input.f === 'write') checkUnconditionalOutput(input, output)
+      return isReadOperation(input, output, 'read', ['write'])
+    },
     key: (input) => normalizeKey(input.key),
     isRead: (input) => input.f === 'read',
     // Marks blind writes, whose result does not depend on the state.

@@ -320,12 +320,15 @@ export function histories(
         return [{ process: `p${i}`, input, outcome: drawn, ...times, returned: null }]
       if (result === undefined)
         return lies ? [{ process: `p${i}`, input, outcome: drawn, ...times }] : []
+      const claimed = claim === undefined ? result : corrupt(claim, result)
+      // The models refuse `false` from an update that they always apply.
+      const isInvalid = claimed === false && /^(write|append|enqueue|txn)$/.test(Object(input).f)
       return [
         {
           process: `p${i}`,
           input,
           outcome: drawn,
-          output: claim === undefined ? result : corrupt(claim, result),
+          output: isInvalid ? result : claimed,
           ...times,
         },
       ]

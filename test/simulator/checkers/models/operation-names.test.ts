@@ -224,3 +224,17 @@ it("accepts a register named 'NaN' in a transaction", () => {
   const steps = [transaction('w', 'NaN', 1), transaction('r', 'NaN', 1)]
   expect(check(multiRegisterModel, ...steps)).toBe('linearizable')
 })
+
+it.for([
+  ['register', registerModel, 'write', 1],
+  ['cas register', casRegisterModel, 'write', 1],
+  ['key-value', keyValueModel, 'append', [1]],
+  ['counter', counterModel, 'add', 1],
+])('a name that returns a value elsewhere is a read of a %s', ([, model, f, output]) => {
+  const found = [
+    { f, value: 1 },
+    { f: 'retrieve', output },
+  ]
+  expect(check(model, ...found, { f: 'retrieve' })).toBe('not-linearizable')
+  expect(check(model, { f: 'retrieve' }, ...found, { f: 'flush' })).toBe('linearizable')
+})

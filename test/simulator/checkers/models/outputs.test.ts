@@ -2,7 +2,11 @@ import {
   casRegisterModel,
   checkLinearizability,
   counterModel,
+  keyValueModel,
+  multiRegisterModel,
   mutexModel,
+  queueModel,
+  registerModel,
   setModel,
 } from 'lightcone'
 import { expect, it } from 'vitest'
@@ -55,4 +59,37 @@ it.for([
 ])('the set model %s rejects a read with a duplicate', ([, model]) => {
   expect(check(model, [add], [{ f: 'read' }, [1]])).toBe('linearizable')
   expect(check(model, [add], [{ f: 'read' }, [1, 1]])).toBe('not-linearizable')
+})
+
+const write = { f: 'write', value: 1 }
+const read = { f: 'read' }
+const txn = (f, value) => ({ f: 'txn', value: [[f, 'x', value]] })
+
+it.for([
+  ['a write', registerModel(), write, [read, 1]],
+  ['a write beside a cas', casRegisterModel(), write, [read, 1]],
+  ['a write of a list', keyValueModel(), { f: 'write', value: [1] }, [read, [1]]],
+  ['an append', keyValueModel(), { f: 'append', value: 1 }, [read, [1]]],
+  ['an enqueue', queueModel(), { f: 'enqueue', value: 1 }, [{ f: 'dequeue' }, 1]],
+  ['a txn', multiRegisterModel(), txn('w', 1), [txn('r', null), txn('r', 1).value]],
+])('%s that returns false does not count as applied', ([, model, update, observation]) => {
+  expect(() => check(model, [update, false], observation)).toThrow('ctx.fail')
+  for (const output of [undefined, null, true, 'OK', 0, { version: 1 }])
+    expect(check(model, [update, output], observation)).toBe('linearizable')
+})
+
+it('a write of false may repeat its argument', () => {
+  const operations = [
+    [{ f: 'write', value: false }, false],
+    [read, false],
+  ]
+  expect(check(registerModel(), ...operations)).toBe('linearizable')
+})
+
+it('a copy of a model may define what false from a write means', () => {
+  const base = registerModel()
+  const step = (value, input, output) =>
+    input.f === 'write' && output === false ? value : base.step(value, input, output)
+  expect(check({ ...base, step }, [write, false], [read, null])).toBe('linearizable')
+  expect(check({ ...base, step }, [write, false], [read, 1])).toBe('not-linearizable')
 })
