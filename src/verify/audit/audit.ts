@@ -94,29 +94,45 @@ export class Audit {
    * @throws UsageError if a handler is not a function of its arguments.
    */
   run(): UnsoundReduction | null {
-    const { local } = this
-    // This search merges no layouts, and the search before it already sampled the handlers.
-    if (local.rules.keepsLayouts) return null
-    const { runner } = local
-    if (runner.sharing.hasHiddenParts)
+    const { runner, rules, transitions } = this.local
+    const hasNewTransitions = this.sampledCount < transitions.size
+    this.sampledCount = transitions.size
+    // The audit's handler executions must not count towards the search's.
+    const { runs } = runner
+    const unsound = withDeterminismGuard(() =>
+      rules.keepsLayouts
+        ? this.auditExactSearch(hasNewTransitions)
+        : this.auditMergingSearch(hasNewTransitions),
+    )
+    runner.runs = runs
+    return unsound
+  }
+
+  private auditMergingSearch(hasNewTransitions: boolean): UnsoundReduction | null {
+    // This cannot be left to a second search, in which a module variable may have stopped changing.
+    if (hasNewTransitions) this.sampleHandlers()
+    if (this.local.runner.sharing.hasHiddenParts)
       return {
         reduction: 'layout',
         reason:
           'a state or message has a seal, an accessor, a field such as log.owner, or a typed array that shares its buffer',
       }
-    // The audit's handler executions must not count towards the search's.
-    const { runs } = runner
-    const unsound = withDeterminismGuard(() => {
-      const hasNewTransitions = this.sampledCount < local.transitions.size
-      this.sampledCount = local.transitions.size
-      if (hasNewTransitions) this.sampleHandlers()
-      const found = this.checkLayouts()
-      if (found !== null) return found
-      if (hasNewTransitions) checkIdentity(this.model)
-      return this.checkSymmetry()
-    })
-    runner.runs = runs
-    return unsound
+    const found = this.checkLayouts()
+    if (found !== null) return found
+    if (hasNewTransitions) checkIdentity(this.model)
+    return this.checkSymmetry()
+  }
+
+  /**
+   * The search before this one has sampled the handlers. It has not checked identities if it was
+   * given up, whereas it will if the two are linked (`identify`). That check merges objects with
+   * equal contents, which hidden parts can tell apart.
+   */
+  private auditExactSearch(hasNewTransitions: boolean): null {
+    const { runner, locals } = this.local
+    if (hasNewTransitions && locals.identify === null && !runner.sharing.hasHiddenParts)
+      checkIdentity(this.model)
+    return null
   }
 
   /** The cases that the search or the audit did not cover. */

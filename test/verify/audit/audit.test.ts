@@ -639,3 +639,33 @@ describe.each(['c1', 'c2'])('a search under a symmetry that singles out %s', (id
     expect(states).toBe(verify(subject, { reductions: { symmetry: false } }).states)
   })
 })
+
+it('a comparison by identity is refused in a search that depends on the order of keys too', () => {
+  const job = { id: 1 }
+  const createJobs = (isSame) => {
+    const kind = defineNode('collector', {
+      initial: () => ({ seen: {}, first: null, job, isMine: false }),
+      on: {
+        offer(state, message, ctx) {
+          state.seen[ctx.from] = true
+          state.isMine = isSame(message.job, state.job)
+          if (Object.keys(state.seen).length === 2) ctx.send(ctx.self, { type: 'close' })
+        },
+        close: (state) => (state.first = Object.keys(state.seen)[0]),
+      },
+    })
+    const sender = defineNode('sender', {
+      initial: () => ({}),
+      boot: (_state, ctx) => ctx.send('collector', { type: 'offer', job }),
+    })
+    const holds = [always('foreign', kind, ([{ isMine }]) => !isMine)]
+    return createScenario({ nodes: { ...cluster(2, sender()), collector: kind() }, holds })
+  }
+  const broken = createJobs((a, b) => a === b)
+  expect(simulate(broken, { seed: 1 }).verdict).toBe('violated')
+  expect(() => verify(broken)).toThrow('identity')
+  expect(verify(createJobs((a, b) => a.id !== b.id))).toMatchObject({
+    verdict: 'verified',
+    repeated: expect.stringContaining('order of keys'),
+  })
+})

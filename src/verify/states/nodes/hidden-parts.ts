@@ -8,8 +8,9 @@
 import { hashBytes } from '../../../simulator/data/binary-hash.ts'
 import { listKeysBeyondBuffer } from '../../../simulator/data/clone.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
-import { classify } from '../../../simulator/data/kind.ts'
+import { classify, isRecord } from '../../../simulator/data/kind.ts'
 import { describeNonData } from '../../../simulator/data/validate.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
 
 /**
  * The part of the test that is fast enough for every step. Frozen objects do not count: they are
@@ -52,6 +53,40 @@ export function describeHiddenParts(object: object, index: number, all: object[]
     Object.isExtensible(object),
     listKeysBeyondBuffer(object).map((key) => [key, Object.getOwnPropertyDescriptor(object, key)]),
   ])
+}
+
+type Getter = () => unknown
+
+export function listGetters(objects: Iterable<object>): Getter[] {
+  return [...objects]
+    .filter(isRecord)
+    .flatMap((record) =>
+      Reflect.ownKeys(record).flatMap(
+        (key) => Object.getOwnPropertyDescriptor(record, key)!.get ?? [],
+      ),
+    )
+}
+
+/**
+ * All copies of a record share its getters, so a getter follows a copy only through `this`.
+ * @throws UsageError if it returns without having used that.
+ */
+export function checkGetter(getter: Getter): void {
+  if (usesReceiver(getter)) return
+  throw new UsageError(
+    `Expected the getter '${getter.name.replace(/^get /, '')}' in a state or a message to read the fields of its own record, through this, when it is verified. A variable that it captures is not part of the state that verify copies. Store the value in a field.`,
+  )
+}
+
+function usesReceiver(getter: Getter): boolean {
+  // Any use of a revoked proxy throws, before the getter can change anything through it.
+  const { proxy, revoke } = Proxy.revocable({}, {})
+  revoke()
+  try {
+    return getter.call(proxy) === proxy
+  } catch {
+    return true
+  }
 }
 
 function hasReadOnlyField(object: object): boolean {

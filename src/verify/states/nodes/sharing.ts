@@ -8,7 +8,12 @@
  */
 import { clone, cloneExactly } from '../../../simulator/data/clone.ts'
 import { isObject, listChildren } from '../../../simulator/data/kind.ts'
-import { describeHiddenParts, hasEvidentHiddenParts } from './hidden-parts.ts'
+import {
+  checkGetter,
+  describeHiddenParts,
+  hasEvidentHiddenParts,
+  listGetters,
+} from './hidden-parts.ts'
 
 /** The sharing information of a state or a message. */
 export interface Sharing {
@@ -29,6 +34,8 @@ export class SharingAnalysis {
    * Objects that outlive handlers: options, operations, and those that were seen in two results.
    */
   readonly external = new Set<object>()
+  /** The getters in options and operations, which are older than any state that they could capture. */
+  private readonly inputGetters = new Set<object>()
   /**
    * The objects of earlier results. Handlers work on copies, so one of these can appear in a later
    * result only if it is external.
@@ -43,15 +50,23 @@ export class SharingAnalysis {
     return this.hasHiddenParts ? cloneExactly : clone
   }
 
-  /** Returns a suffix for a value's key, which is empty if it has no hidden parts. */
+  /**
+   * Returns a suffix for a value's key, which is empty if it has no hidden parts.
+   * @throws UsageError for a getter that a copy cannot follow.
+   */
   findHiddenParts(value: unknown): string {
-    const text = [...collect(value, new Set())].map(describeHiddenParts).join('')
-    if (text) this.hasHiddenParts = true
+    const objects = [...collect(value, new Set())]
+    const text = objects.map(describeHiddenParts).join('')
+    if (text === '') return text
+    this.hasHiddenParts = true
+    for (const getter of listGetters(objects))
+      if (!this.inputGetters.has(getter)) checkGetter(getter)
     return text
   }
 
   addExternal(value: unknown): void {
     collect(value, this.external)
+    for (const getter of listGetters(collect(value, new Set()))) this.inputGetters.add(getter)
   }
 
   /** Remembers the objects of a state or a message that the search keeps. */

@@ -263,3 +263,55 @@ test.for([
   expect(verify(createFrames(() => 0)).verdict).toBe('violated')
   expect(verify(createFrames(({ byteOffset }) => byteOffset)).verdict).toBe('verified')
 })
+
+test.for([
+  ['a Buffer from the pool', () => Buffer.from('a')],
+  ['a seal', () => Object.seal({ a: 1 })],
+])('a module variable is refused beside %s', ([, create]) => {
+  let hasVoted = false
+  const vote = (value) => {
+    value.isFirst = !hasVoted
+    hasVoted = true
+  }
+  const node = createNode([() => ({ part: create() }), vote, () => false])
+  expect(() => verify(createScenario(node))).toThrow('module variable')
+})
+
+describe('a getter', () => {
+  const createCounter = (createView, options = {}) => {
+    const node = defineNode('node', {
+      initial: () => ({ count: 0, view: null, isSeen: false }),
+      boot(state, ctx) {
+        state.view = createView(state, ctx.options)
+        ctx.after(ms(1), 'count')
+      },
+      timeout: {
+        count(state) {
+          state.count++
+          state.isSeen = state.view.count > 0
+        },
+      },
+    })
+    return { ...createScenario(node), nodes: { n1: node(options) } }
+  }
+
+  test('is refused if it reads only what it has captured', () => {
+    const broken = createCounter((state) => ({
+      get count() {
+        return state.count
+      },
+    }))
+    expect(simulate(broken, { seed: 1 }).verdict).toBe('violated')
+    expect(() => verify(broken)).toThrow("the getter 'count'")
+  })
+
+  test('is accepted in the options', () => {
+    const limits = {
+      get count() {
+        return 0
+      },
+    }
+    const correct = createCounter((_state, options) => options.limits, { limits })
+    expect(verify(correct).verdict).toBe('verified')
+  })
+})
