@@ -28,6 +28,7 @@ export class Fairness {
   private readonly assumptions: readonly Assumption[]
   private readonly mustRestart: boolean
   private postponable: ReadonlySet<number> | undefined
+  private taken: ReadonlySet<number> | undefined
 
   /** @param mustRestart Whether a crashed node eventually restarts. */
   constructor(graph: StepGraph, assumptions: readonly Assumption[], mustRestart: boolean) {
@@ -121,9 +122,27 @@ export class Fairness {
   /** If a bound blocks a starved action, removes the timeouts that it might go on postponing. */
   private omitPostponable(starved: Set<number>, state: number): void {
     const cutOff = this.graph.listCutOff(state)
-    if (!cutOff.some((action) => starved.has(action))) return
-    this.postponable ??= this.findPostponable()
-    for (const timeout of this.postponable) if (!cutOff.includes(timeout)) starved.delete(timeout)
+    const blocked = cutOff.filter((action) => starved.has(action))
+    if (blocked.length === 0) return
+    const postponable = (this.postponable ??= this.findPostponable())
+    const taken = (this.taken ??= this.findTaken())
+    // An action that the search never took may postpone any timer.
+    const hasUnknownEffect = blocked.some((action) => !taken.has(action))
+    const mayBePostponed = (action: number) =>
+      hasUnknownEffect
+        ? this.graph.getActionType(action) === kinds.timeout && !this.isStrong(action)
+        : postponable.has(action)
+    for (const action of starved)
+      if (mayBePostponed(action) && !cutOff.includes(action)) starved.delete(action)
+  }
+
+  /** Finds the actions that no bound blocks in at least one state. */
+  private findTaken(): Set<number> {
+    const { actions, targets } = this.graph
+    const taken = new Set<number>()
+    for (let step = 0; step < targets.length; step++)
+      if (targets.items[step]! >= 0) taken.add(actions.items[step]!)
+    return taken
   }
 
   /**

@@ -144,6 +144,37 @@ it.each([
   },
 )
 
+it.each<[VerifyBounds, string[]]>([
+  [{ mayFire: ['flush'] }, ['finite postponement']],
+  [{ timeouts: { store: 2 } }, ['finite postponement']],
+  [{ mayFire: ['flush'], stronglyFair: ['flush'] }, ['strong fairness']],
+])('if %j allows no write at all, the verdict assumes %j', (bounds, needed) => {
+  const waiting = defineNode<Store, Message, object, 'flush'>('store', {
+    initial,
+    boot: (_state, ctx) => ctx.after(ms(50), 'flush'),
+    on: { write: (_state, _message, ctx) => ctx.after(ms(50), 'flush') },
+    timeout: {
+      flush(state) {
+        state.hasFlushed = true
+      },
+    },
+  })
+  const periodic = defineNode<object, Message, object, 'write'>('periodic', {
+    initial: () => ({}),
+    boot: (_state, ctx) => ctx.after(ms(10), 'write'),
+    timeout: {
+      write(_state, ctx) {
+        ctx.send('store', { type: 'write' })
+        ctx.after(ms(10), 'write')
+      },
+    },
+  })
+  const nodes = { store: waiting({}), writer: periodic({}) }
+  const model = { ...createFlush(nodes.store, bounds), nodes }
+  expect(simulate(model, { seed: 1 }).verdict).toBe('violated')
+  expect(verify(model)).toMatchObject({ verdict: 'verified', assumptions: needed })
+})
+
 it('a postponement that depends on the order of keys is found', () => {
   const ordered = defineNode<Store & { keys: object }, Message, object, 'flush'>('store', {
     initial: () => ({ ...initial(), keys: {} }),
