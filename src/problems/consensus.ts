@@ -1,6 +1,10 @@
 import { alwaysWithMemory } from '../simulator/checkers/always-with-memory.ts'
 import { watchView } from '../simulator/checkers/arguments.ts'
 import { type EventuallyOptions, eventually } from '../simulator/checkers/eventually.ts'
+import {
+  guardHiddenChanges,
+  type HiddenChangeGuard,
+} from '../simulator/checkers/guards/hidden-changes.ts'
 import { isHealthy } from '../simulator/checkers/healthy-nodes.ts'
 import type { Property } from '../simulator/checkers/property.ts'
 import { clone } from '../simulator/data/clone.ts'
@@ -34,11 +38,16 @@ export function agreement<State>(kind: NodeKind<State>, decided: Decided<State>)
       'agreement',
       kind,
       // The history variable: the first decision, and the node that made it.
-      () => ({ first: null as { value: unknown; by: string } | null }),
+      () => ({ first: null as FirstDecision | null }),
       (memory, state, { id }) => {
         const decision = watchedView(state)
         if (decision === null || decision === undefined) return true
-        memory.first ??= { value: clone(decision), by: id }
+        memory.first?.checkUnchanged?.()
+        memory.first ??= {
+          value: clone(decision),
+          by: id,
+          ...guardHiddenChanges('agreement', decision),
+        }
         return (
           equal(memory.first.value, decision) ||
           `${id} decided ${formatValue(decision)}, where ${memory.first.by} had decided ${formatValue(memory.first.value)}`
@@ -47,6 +56,11 @@ export function agreement<State>(kind: NodeKind<State>, decided: Decided<State>)
     ),
     watchedView,
   }
+}
+
+interface FirstDecision extends HiddenChangeGuard {
+  readonly value: unknown
+  readonly by: string
 }
 
 /**

@@ -3,9 +3,14 @@ import { validateProperty, watchView } from '../simulator/checkers/arguments.ts'
 import {
   capture,
   equalsCapture,
+  isIncremental,
   restoreCapture,
 } from '../simulator/checkers/changes/captured-state.ts'
 import { isTracked, withChangeTracking } from '../simulator/checkers/changes/change-tracking.ts'
+import {
+  guardHiddenChanges,
+  type HiddenChangeGuard,
+} from '../simulator/checkers/guards/hidden-changes.ts'
 import {
   createMemoryProperty,
   filterByKind,
@@ -103,7 +108,10 @@ export function compareAppliedLogs<State>(
     for (let index = Math.max(after, 0) + 1; index <= lastApplied(state); index++) {
       const applied = entry(state, index)
       if (applied === undefined) continue
-      const first = (chosen[index] ??= { entry: depth ? clone(applied) : applied, by: id })
+      chosen[index]?.checkUnchanged?.()
+      const first = (chosen[index] ??= depth
+        ? { entry: clone(applied), by: id, ...guardHiddenChanges(name, applied) }
+        : { entry: applied, by: id })
       if (!isSameEntry(first.entry, applied))
         return `${id} applied ${formatValue(applied)} at index ${index}, where ${first.by} had applied ${formatValue(first.entry)}`
     }
@@ -135,7 +143,7 @@ export function compareAppliedLogs<State>(
 }
 
 /** The first entry applied at an index, and `by` which server. */
-type ChosenEntry = { entry: unknown; by: NodeId }
+type ChosenEntry = { entry: unknown; by: NodeId } & HiddenChangeGuard
 
 /** Accessors for a server's state machine. */
 interface AppliedState<State> extends Pick<AppliedLog<State>, 'lastApplied'> {
@@ -151,12 +159,13 @@ export function sameLogSameState<State>(
   kind: NodeKind<State>,
   { lastApplied, applied }: AppliedState<State>,
 ): Property {
+  const name = 'same log, same state'
   const property = alwaysWithMemory(
-    'same log, same state',
+    name,
     kind,
     () => ({
       /** The first state observed at each applied index, and the server that had it (`by`). */
-      states: [] as { state: unknown; by: NodeId }[],
+      states: [] as ({ state: unknown; by: NodeId } & HiddenChangeGuard)[],
       // The last observed `lastApplied` of each server.
       seen: [] as number[],
     }),
@@ -168,9 +177,13 @@ export function sameLogSameState<State>(
       const state = applied(server)
       const first = states[index]
       if (first === undefined) {
-        states[index] = { state: isTracked(node) ? capture(state) : clone(state), by: id }
+        const copy = isTracked(node) ? capture(state) : clone(state)
+        // Searching a tracked collection would take the time that tracking saves.
+        const guard = isIncremental(copy) ? {} : guardHiddenChanges(name, copy)
+        states[index] = { state: copy, by: id, ...guard }
         return true
       }
+      first.checkUnchanged?.()
       return (
         equalsCapture(first.state, state) ||
         `after entry ${index} ${id} has state ${formatValue(state)}, but ${first.by} had ${formatValue(restoreCapture(first.state))}`
