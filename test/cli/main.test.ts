@@ -489,6 +489,29 @@ describe('lightcone check-history', () => {
     expect((await check('7')).code).toBe(1)
   })
 
+  it('reports no violation that rests on the line order of equal times', {
+    tags: 'slow',
+  }, async () => {
+    // At time 5, each process completes a write and invokes a read of the other's key.
+    const listEvents = (process: number, read: unknown, readAt: number) =>
+      [
+        { type: 'invoke', f: 'write', key: process, value: 1, time: 1 },
+        { type: 'ok', f: 'write', key: process, value: 1, time: 5 },
+        { type: 'invoke', f: 'read', key: 1 - process, value: null, time: readAt },
+        { type: 'ok', f: 'read', key: 1 - process, value: read, time: 9 },
+      ].map((event) => JSON.stringify({ process, ...event }))
+    const check = async (reads: unknown[], readAt: number, ...args: string[]) => {
+      const input = reads.flatMap((read, process) => listEvents(process, read, readAt)).join('\n')
+      return (await command.run(['check-history', '-', '--model', 'register', ...args], { input }))
+        .code
+    }
+    expect(await check([null, 1], 5, '--order', 'time')).toBe(0)
+    expect(await check([1, null], 5, '--order', 'time')).toBe(2)
+    expect(await check([1, null], 5)).toBe(64)
+    expect(await check([1, 7], 5, '--order', 'time')).toBe(1)
+    expect(await check([1, null], 6, '--order', 'time')).toBe(1)
+  })
+
   it('reads standard input, and exits with 0 for a history that is linearizable', {
     tags: 'slow',
   }, async () => {

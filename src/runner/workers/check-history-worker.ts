@@ -2,7 +2,10 @@ import { on } from 'node:events'
 import { createReadStream } from 'node:fs'
 import type { MessagePort } from 'node:worker_threads'
 import { HistoryReader } from '../../simulator/checkers/formats/history-reader.ts'
-import { AmbiguousOrderError } from '../../simulator/checkers/formats/operation-pairing.ts'
+import {
+  AmbiguousOrderError,
+  relaxedHistories,
+} from '../../simulator/checkers/formats/operation-pairing.ts'
 import type { HistoryVerdict } from '../../simulator/checkers/history-property.ts'
 import { shortenLongLines } from '../../simulator/checkers/long-text.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -27,12 +30,15 @@ export interface HistoryCheckResult extends HistoryVerdict {
   readonly operations: number
 }
 
+const equalTimesReason =
+  'That may be no violation: several processes complete an operation and invoke the next at one time, and the times do not show their order. Record finer times, or use --order file if the lines are in the true order.'
+
 /** Reads and checks a history. Posts the verdict early if it is known before its explanation. */
 export default defineWorker<CheckHistoryTask, HistoryCheckResult>(async (task) => {
   const { path, vitals, port } = task
   const checker = createHistoryChecker(task)
   const stop = () => Atomics.load(vitals, watchdogLayout.stopOffset) === 1
-  const check = (history: ParsedHistory, reportsEarly: boolean): HistoryCheckResult => {
+  const checkOneOrder = (history: ParsedHistory, reportsEarly: boolean): HistoryCheckResult => {
     const operations = history.length
     if (operations === 0) {
       const explanation = 'The history has no client operations to check.'
@@ -51,6 +57,16 @@ export default defineWorker<CheckHistoryTask, HistoryCheckResult>(async (task) =
     } catch (error) {
       throw error instanceof UsageError ? prefixWithPath(path, error) : error
     }
+  }
+  const check: typeof checkOneOrder = (history, reportsEarly) => {
+    const relax = relaxedHistories.get(history)
+    if (relax === undefined) return checkOneOrder(history, reportsEarly)
+    const result = checkOneOrder(history, false)
+    if (result.verdict !== 'invalid') return result
+    const relaxed = checkOneOrder(relax(), reportsEarly)
+    if (relaxed.verdict === 'invalid') return relaxed
+    const explanation = `${result.explanation}\n${equalTimesReason}`
+    return { ...result, verdict: 'unknown', explanation }
   }
   const parsed = await readHistoryFile(task)
   if (!(parsed instanceof AmbiguousOrderError)) return check(parsed, true)

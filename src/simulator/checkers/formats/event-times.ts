@@ -5,6 +5,7 @@
  * lines are grouped by client), the two orders can give different verdicts. Only the user knows
  * which is right, since client clocks may differ.
  */
+import { getOrCreate } from '../../data/collections.ts'
 import type { UsageError } from '../../kernel/errors.ts'
 import { createLineError } from './form.ts'
 
@@ -126,22 +127,51 @@ export function findSortError(events: readonly TimedEvent[]): UsageError | null 
   return null
 }
 
+/** The position of each event in the order of time. */
+export interface TimeRanks {
+  /** One order that the times allow. */
+  readonly ranks: readonly number[]
+  /**
+   * Has only the precedences that all such orders have, or fewer; `null` if `ranks` has no others.
+   * In it, the operations of one process may overlap.
+   */
+  readonly relaxedRanks: readonly number[] | null
+}
+
 /**
- * For each event, its position in the order of time. Equal times do not show which event came
- * first, so operations that meet at one time overlap: a process's first event at that time goes
- * early if it is an invocation, and its last goes late if it is a completion. The other events keep
- * their order, because each process is sequential.
+ * Equal times do not show which event came first, so operations that meet at one time overlap: a
+ * process's first event at that time goes early if it is an invocation, and its last goes late if it
+ * is a completion. The other events keep their order, because each process is sequential.
+ *
+ * If two processes each complete one operation and invoke the next at one time, the first operation
+ * of one of them precedes the second of the other, and the times do not say of which.
  */
-export function rankByTime(events: readonly TimedEvent[]): number[] {
-  const compare = (a: Timestamp, b: Timestamp) => (a < b ? -1 : a > b ? 1 : 0)
-  const shifts = events.map(({ isInvocation }): number => (isInvocation ? -1 : 1))
+export function rankByTime(events: readonly TimedEvent[]): TimeRanks {
+  const overlapping = events.map(({ isInvocation }): number => (isInvocation ? -1 : 1))
+  const shifts = [...overlapping]
   const latest = new Map<string, number>()
+  // By time, the processes that complete and invoke then. A number may equal a bigint.
+  const continuing = new Map<string, Set<string>>()
   for (const [position, { isInvocation, process, time }] of events.entries()) {
     const previous = latest.get(process)
-    if (isInvocation && previous !== undefined && events[previous]!.time! >= time!)
+    if (isInvocation && previous !== undefined && events[previous]!.time! >= time!) {
       shifts[previous] = shifts[position] = 0
+      getOrCreate(continuing, `${time}`, () => new Set()).add(process)
+    }
     latest.set(process, position)
   }
+  const isAmbiguous = ({ time }: TimedEvent) => (continuing.get(`${time}`)?.size ?? 0) > 1
+  const relax = (event: TimedEvent, position: number) =>
+    (isAmbiguous(event) ? overlapping : shifts)[position]!
+  return {
+    ranks: sortIntoRanks(events, shifts),
+    relaxedRanks: events.some(isAmbiguous) ? sortIntoRanks(events, events.map(relax)) : null,
+  }
+}
+
+/** Sorts by time, then by shift, then by position. */
+function sortIntoRanks(events: readonly TimedEvent[], shifts: readonly number[]): number[] {
+  const compare = (a: Timestamp, b: Timestamp) => (a < b ? -1 : a > b ? 1 : 0)
   const sorted = [...events.keys()].sort(
     (a, b) => compare(events[a]!.time!, events[b]!.time!) || shifts[a]! - shifts[b]!,
   )

@@ -44,6 +44,12 @@ export class AmbiguousOrderError extends UsageError {
   }
 }
 
+/**
+ * For a history whose equal times allow several orders, creates one that is valid if any of those is;
+ * see `rankByTime`.
+ */
+export const relaxedHistories = new WeakMap<object, () => History<ParsedInput, unknown>>()
+
 /** The fields taken from an invocation event. `f` is the function name, such as `read`. */
 interface Invocation {
   readonly f: string
@@ -244,12 +250,19 @@ export class OperationPairing {
     const reversal = isOrdered ? null : findTimeReversal(events)
     if (this.order !== 'time' && reversal === null) return this.assemble(this.drafts)
     const sortError = findSortError(events)
-    const byTime =
-      sortError === null ? this.assemble(reorder(this.drafts, rankByTime(events))) : null
+    const byTime = sortError === null ? this.assembleByTime() : null
     if (reversal !== null)
       throw new AmbiguousOrderError(reversal, this.assemble(this.drafts), byTime)
     if (byTime === null) throw sortError
     return byTime
+  }
+
+  private assembleByTime(): History<ParsedInput, unknown> {
+    const { ranks, relaxedRanks } = rankByTime(this.events)
+    const history = this.assemble(reorder(this.drafts, ranks))
+    if (relaxedRanks !== null)
+      relaxedHistories.set(history, () => this.assemble(reorder(this.drafts, relaxedRanks)))
+    return history
   }
 
   private assemble(drafts: readonly OperationDraft[]): History<ParsedInput, unknown> {

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { parseTimestamp } from '../../../../src/simulator/checkers/formats/event-times.ts'
 import { readHistory } from '../../../../src/simulator/checkers/formats/history-reader.ts'
+import { relaxedHistories } from '../../../../src/simulator/checkers/formats/operation-pairing.ts'
 
 /** A read and a write by two clients, grouped by client, with these four times. */
 function groupByClient(...times: unknown[]): string {
@@ -88,4 +89,17 @@ it('in the order of time, operations of different processes that meet at one tim
 it('operations of one process that meet at one time keep their order', () => {
   const text = groupByClient(5, 5, 5, 5).replaceAll('"process":1', '"process":0')
   expect(listPositions(text, 'time')).toEqual(['read 0 1', 'write 2 3'])
+})
+
+it('only a time at which several processes continue has a relaxed order', () => {
+  const createProcess = (process: number, time: number) =>
+    groupByClient(1, time, time, 9).replace(/"process":\d/g, `"process":${process}`)
+  const relax = (...times: number[]) => {
+    const text = times.map((time, process) => createProcess(process, time)).join('\n')
+    return relaxedHistories.get(readHistory(text, { order: 'time' }))?.()
+  }
+  expect(relax(4, 5)).toBeUndefined()
+  expect(
+    relax(4, 5, 5)!.map(({ process, invoked, returned }) => `${process}: ${invoked} ${returned}`),
+  ).toEqual(['0: 0 3', '1: 1 7', '2: 2 8', '0: 4 9', '1: 5 10', '2: 6 11'])
 })
