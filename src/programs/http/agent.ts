@@ -16,8 +16,16 @@ export interface Destination extends SocketOptions {
   readonly socketPath?: string | undefined
 }
 
+/**
+ * The timeout that a request sets on its socket. As in Node.js, only `http.Agent` turns the option
+ * `timeout` into this, so the option does nothing with an agent that calls `onSocket` itself.
+ */
+export const socketTimeout: unique symbol = Symbol('socketTimeout')
+
 interface AgentRequest {
   reusedSocket: boolean
+  readonly timeout?: number | undefined
+  [socketTimeout]?: number | undefined
   onSocket(socket: Socket | undefined, error?: Error | null): void
 }
 
@@ -105,7 +113,7 @@ export class Agent extends EventEmitter {
     if (free !== undefined) {
       add(this.sockets, name, free)
       this.reuseSocket(free, request)
-      request.onSocket(free)
+      this.#assign(request, free)
     } else if (this.#hasCapacity(name)) this.#open(request, options)
     else add(this.requests, name, request)
   }
@@ -188,7 +196,12 @@ export class Agent extends EventEmitter {
   }
 
   #open(request: AgentRequest, options: Destination): void {
-    this.createSocket(request, options, (error, socket) => request.onSocket(socket, error))
+    this.createSocket(request, options, (error, socket) => this.#assign(request, socket, error))
+  }
+
+  #assign(request: AgentRequest, socket: Socket | undefined, error?: Error | null): void {
+    if (request.timeout !== (this.options.timeout || 0)) request[socketTimeout] = request.timeout
+    request.onSocket(socket, error)
   }
 
   /** Returns true if a request was waiting for this origin, and the limits allowed a connection. */
@@ -229,7 +242,7 @@ export class Agent extends EventEmitter {
     const isNeededByOtherOrigin =
       this.totalSocketCount >= this.maxTotalSockets && Object.keys(this.requests).length > 0
     if (!socket.writable) socket.destroy()
-    else if (count(this.requests, name) > 0) take(this.requests, name, 0)!.onSocket(socket)
+    else if (count(this.requests, name) > 0) this.#assign(take(this.requests, name, 0)!, socket)
     else if (
       this.keepAlive &&
       !isNeededByOtherOrigin &&

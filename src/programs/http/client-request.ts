@@ -10,6 +10,7 @@ import {
   getHttpModule,
   obtainSocket,
   type SocketCallback,
+  socketTimeout,
 } from './agent.ts'
 import { memoize, token } from './header-fields.ts'
 import { applyHead, completeMessage, IncomingMessage } from './incoming-message.ts'
@@ -68,11 +69,12 @@ export class ClientRequest extends OutgoingMessage {
   aborted = false
   reusedSocket = false
   upgradeOrConnect = false
-  timeout: number | undefined
+  timeout: number | undefined;
+  [socketTimeout]: number | undefined
   readonly #parser: HttpParser
   #hasFailed = false
-  /** True until the request has emitted `timeout`, which it does only once. */
-  #awaitsTimeout = true
+  /** It emits its socket's `timeout` only once, and only if it or its agent has set a timeout. */
+  #timeoutStatus: 'unset' | 'set' | 'emitted' = 'unset'
 
   constructor(first?: unknown, second?: unknown, third?: unknown) {
     super()
@@ -157,7 +159,8 @@ export class ClientRequest extends OutgoingMessage {
       if (socket && !socketUnsubscribers.has(socket)) ClientRequest.#listen(socket)
       if (socket && !this.destroyed) {
         if (socket[isParserDetached]) startParsing(socket)
-        if (this.timeout !== undefined) socket.setTimeout(this.timeout)
+        if (this[socketTimeout] !== undefined) socket.setTimeout(this[socketTimeout])
+        if (this.timeout !== undefined || this.agent?.options?.timeout) this.#listenForTimeout()
         this.assignSocket(socket)
         return
       }
@@ -170,6 +173,7 @@ export class ClientRequest extends OutgoingMessage {
   /** Unlike the `timeout` option, this starts only once the socket is connected. */
   override setTimeout(delay: number, callback?: () => void): this {
     if (this.res?.readableEnded) return this
+    this.#listenForTimeout()
     if (callback) this.once('timeout', callback)
     return this._withSocket((socket) =>
       socket.connecting
@@ -219,9 +223,15 @@ export class ClientRequest extends OutgoingMessage {
     this.socket!.destroy()
   }
 
+  #listenForTimeout(): void {
+    if (this.#timeoutStatus === 'unset') this.#timeoutStatus = 'set'
+  }
+
   #onSocketTimeout(): void {
-    if (this.#awaitsTimeout) this.emit('timeout')
-    this.#awaitsTimeout = false
+    if (this.#timeoutStatus === 'set') {
+      this.#timeoutStatus = 'emitted'
+      this.emit('timeout')
+    }
     this.res?.emit('timeout')
   }
 

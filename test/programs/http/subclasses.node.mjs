@@ -19,6 +19,7 @@ const routes = {
     let beats = 0
     response.setTimeout(20, () => (++beats < 3 ? response.write('.') : response.end()))
   },
+  '/slow': (_, response) => setTimeout(() => response.end(), 300),
   '/unframed': (_, response) => {
     response.useChunkedEncodingByDefault = false
     routes['/chunked'](_, response)
@@ -37,7 +38,46 @@ const countLists = (agent) =>
     (lists) => Object.values(lists).flat().length,
   )
 
+/** Says whether a request emits `timeout` before its slow response. */
+async function timesOut(options, prepare = () => {}) {
+  let hasTimedOut = false
+  const request = send({ path: '/slow', ...options }).on('timeout', () => (hasTimedOut = true))
+  prepare(request)
+  await text(await receive(request))
+  return hasTimedOut
+}
+
 await each({
+  async "only http.Agent applies a request's timeout (tunnel, https-proxy-agent 5)"() {
+    const connect = () => net.connect(port, host)
+    const foreign = { addRequest: (request) => request.onSocket(connect()) }
+    const ignoring = (options) =>
+      Object.assign(new http.Agent(options), { createConnection: connect })
+    const queueing = new http.Agent({ keepAlive: true, maxSockets: 1 })
+    const reusing = new http.Agent({ keepAlive: true })
+    await getAndFree(reusing)
+    const timeout = 30
+    const outcomes = {
+      foreign: timesOut({ timeout, agent: foreign }),
+      foreignWithMethod: timesOut({ agent: foreign }, (request) => request.setTimeout(timeout)),
+      noAgent: timesOut({ timeout, createConnection: connect }),
+      noAgentWithOptions: timesOut({ timeout, createConnection: net.connect }),
+      ownConnection: timesOut({ timeout, agent: ignoring() }),
+      sameAsAgent: timesOut({ timeout, agent: ignoring({ timeout }) }),
+      first: timesOut({ agent: queueing }),
+      queued: timesOut({ timeout, agent: queueing }),
+      reused: timesOut({ timeout, agent: reusing }),
+    }
+    return [Object.keys(outcomes), await Promise.all(Object.values(outcomes))]
+  },
+  "a request emits its socket's timeout only if it or its agent has one"() {
+    const setOnSocket = (request) => request.on('socket', (socket) => socket.setTimeout(30))
+    return Promise.all([
+      timesOut({ agent: new http.Agent() }, setOnSocket),
+      timesOut({ agent: new http.Agent({ timeout: 5_000 }) }, setOnSocket),
+      timesOut({ agent: new http.Agent(), timeout: 5_000 }, setOnSocket),
+    ])
+  },
   async 'the calls of the methods that a subclass overrides'(see) {
     class Logging extends http.Agent {}
     const methods = 'addRequest createSocket removeSocket keepSocketAlive reuseSocket'
