@@ -79,24 +79,35 @@ export class DatagramSocket extends withHandleRef(EventEmitter) {
     this.#remote = null
   }
 
+  /**
+   * As in Node.js, a socket that is not connected first looks up the address, which takes a tick. It
+   * reads the buffers only then, and sends nothing if it has been closed.
+   */
   send(data: Data | Data[], ...args: unknown[]): void {
     this.#requireOpen()
-    let bytes = Array.isArray(data)
-      ? Buffer.concat(data.map((chunk) => toBuffer(chunk)))
-      : toBuffer(data)
+    let chunks = (Array.isArray(data) ? data : [data]).map((chunk) => toBuffer(chunk))
     if (typeof args[1] === 'number') {
       const [offset, length] = args.splice(0, 2) as [number, number]
-      bytes = bytes.subarray(offset, offset + length)
+      chunks = [chunks[0]!.subarray(offset, offset + length)]
     }
     const [{ port = this.#remote?.port, host = this.#remote?.address }, callback] =
       parseSocketArgs(args)
-    const error = this.#transmit(bytes, parsePort(port), host ?? 'localhost')
-    // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
-    if (callback)
-      currentProcess().scheduleRequest('system', SEND_LATENCY, () =>
-        (callback as (...result: unknown[]) => void)(error, bytes.length),
-      )
-    else if (error) nextTick(() => this.emit('error', error))
+    const remotePort = parsePort(port)
+    if (this.#localAddress === null) this.bind()
+    const transmit = () => {
+      if (this.#isClosed) return
+      const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks)
+      const error = this.#transmit(bytes, remotePort, host ?? 'localhost')
+      // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
+      if (callback)
+        currentProcess().scheduleRequest('system', SEND_LATENCY, () =>
+          (callback as (...result: unknown[]) => void)(error, bytes.length),
+        )
+      else if (error) nextTick(() => this.emit('error', error))
+    }
+    currentProcess().describer?.notes.captureOrigin()
+    if (this.#remote === null) nextTick(transmit)
+    else transmit()
   }
 
   address(): object {
@@ -128,7 +139,6 @@ export class DatagramSocket extends withHandleRef(EventEmitter) {
   setSendBufferSize(): void {}
 
   #transmit(bytes: Buffer, port: number, hostname: string): Error | null {
-    if (this.#localAddress === null) this.bind()
     const address = resolveHostname(currentProcess().host, hostname)
     if (address === null) return createSocketError('ENOTFOUND', 'getaddrinfo', { hostname })
     if (bytes.length > MAX_DATAGRAM_BYTES)

@@ -107,6 +107,32 @@ await each({
     other.close()
     return failure(() => one.close().close())
   },
+  async 'a datagram leaves after its send, unless the socket is connected'(see) {
+    const create = async () => {
+      const socket = dgram.createSocket('udp4')
+      await event(socket.bind(0, host), 'listening')
+      return socket
+    }
+    const [receiver, bound, connected, sender] = await Promise.all([1, 2, 3, 4].map(create))
+    const { port } = receiver.address()
+    await new Promise((done) => connected.connect(port, host, done))
+    for (const socket of [bound, dgram.createSocket('udp4')]) {
+      socket.send('lost', port, host, () => see('callback'))
+      socket.close()
+    }
+    const buffer = Buffer.from('a')
+    connected.send(buffer)
+    connected.close()
+    sender.send(buffer, port, host)
+    sender.send([buffer, 'c'], port, host)
+    buffer.write('b')
+    const messages = []
+    await new Promise((done) =>
+      receiver.on('message', (it) => messages.push(`${it}`) === 3 && done()),
+    )
+    for (const socket of [receiver, sender]) socket.close()
+    return messages.sort()
+  },
   addresses: async () => [
     await dns.promises.lookup(host, { all: true }),
     await new Promise((done) => dns.lookup(host, (...all) => done(all))),
