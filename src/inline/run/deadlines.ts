@@ -12,6 +12,8 @@ class Deadlines {
   private readonly node: Incarnation
   /** By callback, the time on the node's monotonic clock. */
   private readonly dueTimes = new Map<() => void, Micros>()
+  /** The deadlines that can move or end unnoticed, with a function that returns their time. */
+  private readonly polled = new Map<() => void, () => Micros>()
   /** The simulation time of the next check. */
   private checkAt = Infinity
 
@@ -23,6 +25,15 @@ class Deadlines {
   set(onExpiry: () => void, delay: Micros): void {
     this.dueTimes.set(onExpiry, this.node.instance.ctx.steadyNow + delay)
     this.checkAfter(delay)
+  }
+
+  /**
+   * Like `set`, for a deadline whose owner is not notified when it moves to a later time, or ends.
+   * @param findDueTime returns the time on the node's monotonic clock, or `Infinity` after the end
+   */
+  poll(onExpiry: () => void, findDueTime: () => Micros): void {
+    this.polled.set(onExpiry, findDueTime)
+    this.set(onExpiry, Math.max(0, findDueTime() - this.node.instance.ctx.steadyNow))
   }
 
   clear(onExpiry: () => void): void {
@@ -42,12 +53,22 @@ class Deadlines {
   private check(): void {
     this.checkAt = Infinity
     if (!this.node.isAlive) return
+    this.refreshPolled()
     const timeLeft = this.findTimeLeft()
     if (timeLeft > 0) this.checkAfter(timeLeft)
     else this.node.wake(() => this.expire(), 'socket')
   }
 
+  private refreshPolled(): void {
+    for (const [onExpiry, findDueTime] of this.polled) {
+      const dueAt = findDueTime()
+      if (dueAt < Infinity && this.dueTimes.has(onExpiry)) this.dueTimes.set(onExpiry, dueAt)
+      else for (const map of [this.polled, this.dueTimes]) map.delete(onExpiry)
+    }
+  }
+
   private expire(): void {
+    this.refreshPolled()
     for (const [onExpiry, dueAt] of this.dueTimes)
       if (dueAt <= this.node.instance.ctx.steadyNow && this.dueTimes.delete(onExpiry)) onExpiry()
     this.checkAfter(this.findTimeLeft())
@@ -62,6 +83,6 @@ class Deadlines {
 
 const deadlines = new WeakMap<Incarnation, Deadlines>()
 
-export function getDeadlines(node: Incarnation): Pick<Deadlines, 'set' | 'clear'> {
+export function getDeadlines(node: Incarnation): Pick<Deadlines, 'set' | 'poll' | 'clear'> {
   return getOrCreate(deadlines, node, () => new Deadlines(node))
 }

@@ -1,6 +1,7 @@
 // Connects Node's own `net`, `tls` and `dns` to the simulated network. A host is a node's name.
 
 import dns from 'node:dns'
+import type { Server as HttpServer } from 'node:http'
 import net, { type Server, type Socket } from 'node:net'
 import { libraryRequire } from '../../compiler/files.ts'
 import { describeSocketTimeout } from '../../programs/describe/socket-activity.ts'
@@ -18,7 +19,7 @@ import {
 import { connectSecurely, markSecure } from '../../programs/sockets/tls.ts'
 import { noteMissingServer } from '../../programs/sockets/unsimulated-databases.ts'
 import { createCodedError, createSocketError } from '../../programs/system-error.ts'
-import { ms } from '../../simulator/kernel/time.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import { setInternalTimeout } from '../globals/timers.ts'
 import { type VirtualFunction, wrap, wrapFunctions } from '../globals/wrappers.ts'
 import { realClientCheck } from '../real-sockets/real-client-check.ts'
@@ -26,6 +27,7 @@ import { type Incarnation, importOrderAdvice } from '../run/incarnation.ts'
 import { getCurrentOwner, ignoreLeaks } from '../run/ownership.ts'
 import { isolateGrpcStateOnce } from './grpc-state.ts'
 import { getPorts } from './node-network.ts'
+import { watchConnection } from './server-timeouts.ts'
 import { createAddressGetter, idleTimers, SocketHandle } from './socket-handle.ts'
 
 /** An `import` would also evaluate the module's lazy exports. */
@@ -170,6 +172,7 @@ function accept(
   endpoint: Endpoint,
   port: SocketAddress['port'],
   from: SocketAddress,
+  listenedAt: Micros,
 ): void {
   if (server._connections >= server.maxConnections) {
     endpoint.close()
@@ -187,6 +190,7 @@ function accept(
   }
   if (server instanceof tls.Server) server.emit('secureConnection', markSecure(socket))
   else server.emit('connection', socket)
+  watchConnection(node, server as Server as HttpServer, socket, listenedAt)
 }
 
 const listen: VirtualFunction = (node, args: unknown[], _, server: Server & ServerFields) => {
@@ -200,8 +204,9 @@ const listen: VirtualFunction = (node, args: unknown[], _, server: Server & Serv
           "Create it in the node's function.",
         )
   const { tcp } = getPorts(node)
+  const { steadyNow } = node.instance.ctx
   const bound = tcp.bind('listen', host || '0.0.0.0', selectListenPort(options), (endpoint, from) =>
-    accept(node, server, endpoint, (bound as SocketAddress).port, from),
+    accept(node, server, endpoint, (bound as SocketAddress).port, from, steadyNow),
   )
   if (callback) server.once('listening', callback)
   if (bound instanceof Error) {
@@ -213,7 +218,7 @@ const listen: VirtualFunction = (node, args: unknown[], _, server: Server & Serv
   const getsockname = path === undefined && createAddressGetter(bound)
   const handle = { getsockname, close: () => tcp.release(bound), ref() {}, unref() {} }
   signal?.addEventListener('abort', () => server.close())
-  // An HTTP server sets a real interval here, to compare its connections with the real clock.
+  // An HTTP server sets a real interval here, which `watchConnection` replaces.
   const track = server.listeners('listening').find((it) => it.name === 'setupConnectionsTracking')
   if (track) ignoreLeaks(() => track.call(server.off('listening', track as () => void)))
   process.nextTick(() => server.listening && server.emit('listening'))

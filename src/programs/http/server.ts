@@ -10,6 +10,7 @@ import { createStacklessError } from '../system-error.ts'
 import { applyHead, completeMessage, IncomingMessage } from './incoming-message.ts'
 import { closeMessage } from './outgoing-message.ts'
 import { HttpParser, isKeepAlive, type MessageHead } from './parser.ts'
+import { findCheckAfter, selectRequestLimit } from './request-timeouts.ts'
 import { ServerResponse } from './server-response.ts'
 
 type Listener = (request: IncomingMessage, response: ServerResponse) => void
@@ -71,12 +72,10 @@ export class HttpServer extends Server {
     return super.close(callback)
   }
 
-  /**
-   * Node.js checks for request timeouts only periodically. Returns the first check after `time`.
-   */
+  /** Returns the first check for request timeouts after `time`. */
   _checkAfter(time: Micros): Micros {
     const interval = (this._options.connectionsCheckingInterval || 30_000) * 1_000
-    return time + interval - ((time - this.#createdAt) % interval)
+    return findCheckAfter(time, this.#createdAt, interval)
   }
 }
 
@@ -148,7 +147,7 @@ function serveConnection(
   }
 
   function armRequestTimeout(): void {
-    const limit = (request?.complete !== false && server.headersTimeout) || server.requestTimeout
+    const limit = selectRequestLimit(server, request?.complete === false)
     requestStartedAt ??= owner.steadyNow
     owner.tasks.cancel(requestTimeoutTask)
     if (limit > 0)

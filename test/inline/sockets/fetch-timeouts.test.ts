@@ -11,7 +11,7 @@ import { expectSameAsNode } from '../same-as-node.ts'
 const options = { until: minutes(60) }
 
 const serve = (sim: Sim, listener: http.RequestListener) =>
-  sim.node('server', () => http.createServer(listener).listen(80))
+  sim.node('server', () => http.createServer({ requestTimeout: 0 }, listener).listen(80))
 
 /** Returns the body or the code of the error's cause, and the whole seconds until then. */
 async function measure(init?: RequestInit): Promise<[string, number]> {
