@@ -61,6 +61,7 @@ interface Controller {
 /** The timeout of one request: first for the headers of its response, then for each part of the body. */
 class ResponseTimer {
   private readonly node: Incarnation
+  private readonly deadlines: ReturnType<typeof getDeadlines>
   /** In ms. */
   private readonly limits: Readonly<Record<'headers' | 'body', number>>
   private awaited: 'headers' | 'body' | null = null
@@ -70,6 +71,7 @@ class ResponseTimer {
 
   constructor(node: Incarnation, limits: ResponseTimer['limits']) {
     this.node = node
+    this.deadlines = getDeadlines(node)
     this.limits = limits
   }
 
@@ -86,8 +88,8 @@ class ResponseTimer {
   refresh(isPaused = this.isPaused): void {
     this.isPaused = isPaused
     const limit = this.awaited === null || isPaused ? 0 : this.limits[this.awaited]
-    if (limit > 0) getDeadlines(this.node).set(this.expire, ms(limit))
-    else getDeadlines(this.node).clear(this.expire)
+    if (limit > 0) this.deadlines.set(this.expire, ms(limit))
+    else this.deadlines.clear(this.expire)
   }
 
   wrapResume(resume: () => void): () => void {
@@ -109,61 +111,98 @@ class ResponseTimer {
   }
 }
 
-/** `call` calls the handler's own method with `args`, which may be changed first. */
-type Hook = (timer: ResponseTimer, args: never, call: () => unknown) => unknown
+/** A handler has the methods of `onConnect`, those of `onRequestStart` as in undici 8, or both. */
+type Handler = Partial<Record<keyof TimedHandler, (...args: unknown[]) => unknown>>
 
-const stop: Hook = (timer, _, call) => {
-  timer.stop()
-  return call()
-}
+/** Passes each call of undici on to a request's handler, and its progress to the timer. */
+class TimedHandler {
+  readonly #handler: Handler
+  readonly #timer: ResponseTimer
 
-const noteUpload: Hook = (timer, _, call) => {
-  timer.refresh()
-  return call()
-}
+  constructor(handler: Handler, timer: ResponseTimer) {
+    this.#handler = handler
+    this.#timer = timer
+    // undici selects the set of methods by this one.
+    if (!handler.onRequestStart) (this as Handler).onRequestStart = undefined as never
+  }
 
-const noteData: Hook = (timer, _, call) => {
-  const result = call()
-  timer.refresh(result === false)
-  return result
-}
+  onBodySent(...args: unknown[]): unknown {
+    this.#timer.refresh()
+    return this.#handler.onBodySent?.(...args)
+  }
 
-/** A handler has either the methods of `onConnect`, or, as in undici 8, those of `onRequestStart`. */
-const hooks: Readonly<Record<string | symbol, Hook>> = {
-  onBodySent: noteUpload,
-  onRequestSent: noteUpload,
+  onRequestSent(): unknown {
+    this.#timer.refresh()
+    return this.#handler.onRequestSent?.()
+  }
 
-  onConnect(timer, [abort]: [Controller['abort']], call) {
-    timer.start(abort)
-    return call()
-  },
-  onHeaders(timer, args: [status: number, headers: unknown, resume: () => void], call) {
-    timer.noteHeaders(args[0])
-    args[2] = timer.wrapResume(args[2])
-    return noteData(timer, args as never, call)
-  },
-  onData: noteData,
-  onComplete: stop,
-  onError: stop,
-  onUpgrade: stop,
+  onResponseStarted(): unknown {
+    return this.#handler.onResponseStarted?.()
+  }
 
-  onRequestStart(timer, [controller]: [Controller], call) {
-    controller.resume = timer.wrapResume(controller.resume.bind(controller))
-    timer.start((error) => controller.abort(error))
-    return call()
-  },
-  onResponseStart(timer, [controller, status]: [Controller, number], call) {
-    timer.noteHeaders(status)
-    call()
-    timer.refresh(controller.paused)
-  },
-  onResponseData(timer, [controller]: [Controller], call) {
-    call()
-    timer.refresh(controller.paused)
-  },
-  onResponseEnd: stop,
-  onResponseError: stop,
-  onRequestUpgrade: stop,
+  onConnect(abort: Controller['abort'], context: unknown): unknown {
+    this.#timer.start(abort)
+    return this.#handler.onConnect?.(abort, context)
+  }
+
+  onHeaders(status: number, headers: unknown, resume: () => void, text: unknown): unknown {
+    this.#timer.noteHeaders(status)
+    const result = this.#handler.onHeaders?.(status, headers, this.#timer.wrapResume(resume), text)
+    this.#timer.refresh(result === false)
+    return result
+  }
+
+  onData(chunk: unknown): unknown {
+    const result = this.#handler.onData?.(chunk)
+    this.#timer.refresh(result === false)
+    return result
+  }
+
+  onComplete(trailers: unknown): unknown {
+    return this.#stop().onComplete?.(trailers)
+  }
+
+  onError(error: unknown): unknown {
+    return this.#stop().onError!(error)
+  }
+
+  onUpgrade(...args: unknown[]): unknown {
+    return this.#stop().onUpgrade?.(...args)
+  }
+
+  onRequestStart(controller: Controller, context: unknown): unknown {
+    controller.resume = this.#timer.wrapResume(controller.resume.bind(controller))
+    this.#timer.start((error) => controller.abort(error))
+    return this.#handler.onRequestStart!(controller, context)
+  }
+
+  onResponseStart(controller: Controller, status: number, ...rest: unknown[]): void {
+    this.#timer.noteHeaders(status)
+    this.#handler.onResponseStart?.(controller, status, ...rest)
+    this.#timer.refresh(controller.paused)
+  }
+
+  onResponseData(controller: Controller, chunk: unknown): void {
+    this.#handler.onResponseData?.(controller, chunk)
+    this.#timer.refresh(controller.paused)
+  }
+
+  onResponseEnd(...args: unknown[]): unknown {
+    return this.#stop().onResponseEnd?.(...args)
+  }
+
+  onResponseError(...args: unknown[]): unknown {
+    return this.#stop().onResponseError!(...args)
+  }
+
+  onRequestUpgrade(...args: unknown[]): unknown {
+    return this.#stop().onRequestUpgrade?.(...args)
+  }
+
+  #stop(): Handler {
+    this.#timer.stop()
+    return this.#handler
+  }
 }
 
 /** Returns the arguments of `dispatch` for a request whose timeouts are virtual. */
@@ -173,20 +212,13 @@ export function watchRequest(
   request: TimeoutOptions,
   handler: object,
 ): [request: object, handler: object] {
+  const { headersTimeout, bodyTimeout } = request
   const timer = new ResponseTimer(node, {
-    headers: request.headersTimeout ?? defaults.headersTimeout ?? RESPONSE_TIMEOUT_MS,
-    body: request.bodyTimeout ?? defaults.bodyTimeout ?? RESPONSE_TIMEOUT_MS,
+    headers: headersTimeout ?? defaults.headersTimeout ?? RESPONSE_TIMEOUT_MS,
+    body: bodyTimeout ?? defaults.bodyTimeout ?? RESPONSE_TIMEOUT_MS,
   })
-  const watched = new Proxy(handler, {
-    get(_, name) {
-      const member = Reflect.get(handler, name)
-      const hook = Object.hasOwn(hooks, name) ? hooks[name] : undefined
-      if (typeof member !== 'function' && hook !== noteUpload) return member
-      return (...args: unknown[]) => {
-        const call = () => member?.apply(handler, args)
-        return hook === undefined ? call() : hook(timer, args as never, call)
-      }
-    },
-  })
-  return [{ ...request, headersTimeout: 0, bodyTimeout: 0 }, watched]
+  return [
+    headersTimeout || bodyTimeout ? { ...request, headersTimeout: 0, bodyTimeout: 0 } : request,
+    new TimedHandler(handler, timer),
+  ]
 }
