@@ -10,6 +10,7 @@ import { idleListeners, post, setBreakpoint } from '../inspector.ts'
 import { jestFile } from '../jest/jest-state.ts'
 import { type Incarnation, importOrderAdvice } from '../run/incarnation.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
+import { findUndiciAdvice, isDrawingMasks } from '../sockets/early-undici.ts'
 import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
 import { isVitestClockFrame, mayHaveLoadedUserModules } from '../vitest/vitest-state.ts'
 
@@ -60,11 +61,12 @@ function reportCall(name: string, argumentCount: number): false {
     if (++idleCallCount > idleCallsMax) removeBreakpoints()
     return false
   }
+  if (name === 'crypto.randomFillSync' && isDrawingMasks()) return false
   // `new Date(time)` reads no clock.
   if ((name !== 'Date' || argumentCount === 0) && !isCalledByVitest())
     (getCurrentOwner() as Incarnation | null)?.refuse(
       `called the real ${name}`,
-      `The code saved that function when it was loaded. ${importOrderAdvice}`,
+      findUndiciAdvice() ?? `The code saved that function when it was loaded. ${importOrderAdvice}`,
     )
   return false
 }

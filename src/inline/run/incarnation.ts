@@ -13,6 +13,7 @@ import type { NodeInstance } from '../../simulator/node/instance/node-instance.t
 import type { TimerIdentity, TimerRequest } from '../../simulator/node/timer-identity.ts'
 import type { LocalOperation } from '../../simulator/simulation/calls/local-calls.ts'
 import { getDescriber, type NodeDescriber } from '../report/node-describer.ts'
+import { findUndiciAdvice } from '../sockets/early-undici.ts'
 import {
   type CapturedStack,
   captureStack,
@@ -359,7 +360,8 @@ export class Incarnation implements Owner {
     else if (/^(RANDOMBYTES|SCRYPT|PBKDF2|CHECKPRIME)REQUEST$/.test(type))
       this.refuse(
         `started real asynchronous work (${type})`,
-        `The code saved a function of crypto when it was loaded. ${importOrderAdvice}`,
+        findUndiciAdvice() ??
+          `The code saved a function of crypto when it was loaded. ${importOrderAdvice}`,
       )
     // An algorithm of `crypto.subtle` that is not simulated has these types too.
     else if (/^(DERIVEBITS|KEYGEN|KEYPAIRGEN|SIGN|VERIFY)REQUEST$/.test(type))

@@ -8,6 +8,7 @@ import { AsyncResource, createHook, executionAsyncResource } from 'node:async_ho
 import { clearImmediate, clearTimeout } from 'node:timers'
 import type { ContinuationCounter } from '../../programs/loop/continuation-counter.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
+import { isDrawingMasks } from '../sockets/early-undici.ts'
 import { discardMicrotasks, drainMicrotasks, isDiscarding } from './microtasks.ts'
 
 /** The owner of running code: a node between one start and the next crash. */
@@ -74,7 +75,7 @@ const hook = createHook({
     if (synchronousTypes.has(type) || resource instanceof AsyncResource) return
     if (type === 'Timeout') leakedTimers.push(() => clearTimeout(resource as NodeJS.Timeout))
     if (type === 'Immediate') leakedTimers.push(() => clearImmediate(resource as NodeJS.Immediate))
-    if (areLeaksIgnored) return
+    if (areLeaksIgnored || (type === 'RANDOMBYTESREQUEST' && isDrawingMasks())) return
     hasLeakedIo ||= type !== 'Timeout' && type !== 'Immediate'
     currentOwner.onLeak(type)
   },
