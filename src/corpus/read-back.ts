@@ -22,9 +22,9 @@ export function findStorageProblem(
   failure: FailureRecord,
   { failsAssertion, ...watchdog }: ReadBackOptions = {},
 ): string | null {
-  const { plan, original = plan, property, hash } = failure
-  const unstorable = findUnstorable(plan) ?? findUnstorable(original)
-  if (unstorable !== null) return unstorable
+  const { plan, original, property, hash } = failure
+  const unstorable = findUnstorable(plan) ?? (original && findUnstorable(original))
+  if (unstorable) return unstorable
   const checked = restrictToProperty(scenario, property)
   const execute = (each: Plan) =>
     prepareReport(() => attemptTrial(() => simulate(checked, { ...watchdog, plan: each })))

@@ -55,9 +55,8 @@ import { printOutput } from './report/failure-report.ts'
 import { TestProgress } from './report/test-progress.ts'
 import type { OutputLine } from './run/run-state.ts'
 import type { FailureFiles } from './saved/failure-files.ts'
-import { listOrphansForTest } from './saved/orphaned-failures.ts'
 import { formatSeedLiteral } from './saved/replay-advice.ts'
-import { type ReplayContext, replayOrphans, replaySavedFailures } from './saved/saved-failures.ts'
+import { runReplayStage } from './saved/replay-stage.ts'
 import { CampaignForecast } from './scheduling/campaign-forecast.ts'
 import { CampaignLimits } from './scheduling/campaign-limits.ts'
 import type { PausingSequence } from './scheduling/time-slices.ts'
@@ -402,28 +401,18 @@ export class InlineCampaign {
   }
 
   private *checkSavedFailures(selected: NamedFailure | null): RunSequence {
-    const saved = selected ? [selected] : this.files.readSaved()
-    // A token from a log becomes a file, which can be committed with the fix.
-    const isSaved = !this.files.ownsRequest || selected?.path !== undefined
-    const context: ReplayContext = {
+    const selectedRun = yield* runReplayStage(selected, {
       inline: this.inline,
+      files: this.files,
+      failures: this.failures,
+      hasBudget: this.options.budget !== undefined,
       seedCount: this.limits.seedCount,
       diagnostics: this.diagnostics.found,
-      isNamed: selected !== null,
       executeTest: (plan, record = false) => this.execute({ plan, record }),
-    }
-    const orphans = selected ? [] : listOrphansForTest(this.files)
-    for (const replays of [replaySavedFailures(saved, context), replayOrphans(orphans, context)])
-      for (const { run, origin, isShrunk, region } of replays) {
-        // A report may have advised a budget for a smaller counterexample.
-        const keepsPlan = isShrunk && (selected !== null || this.options.budget === undefined)
-        withRegion(region, () => this.failures.requirePass(run, origin, { isSaved, keepsPlan }))
-        if (selected) {
-          this.givenPlan = run.plan
-          this.givenRegion = region
-        }
-        yield
-      }
+    })
+    if (selectedRun === null) return
+    this.givenPlan = selectedRun.plan
+    this.givenRegion = selectedRun.region
   }
 
   /** The `seed` of an error is the label of the guided, systematic or race runs, if they found it. */
