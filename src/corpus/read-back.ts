@@ -9,6 +9,8 @@ import { describeUnstorablePlan } from '../simulator/simulation/scenario/plan-js
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../simulator/simulation/simulate.ts'
 import type { SimulationOptions } from '../simulator/simulation/simulation.ts'
+import { showSecretsVariable, showsSecrets } from '../simulator/trace/credentials.ts'
+import { findLeakedVariable } from './environment-credentials.ts'
 import { formatFailureJson } from './failure-json.ts'
 
 interface ReadBackOptions extends Pick<SimulationOptions, 'vitals'> {
@@ -16,7 +18,10 @@ interface ReadBackOptions extends Pick<SimulationOptions, 'vitals'> {
   readonly failsAssertion?: ((plan: Plan) => boolean) | undefined
 }
 
-/** Returns text that says why a stored failure would not repeat its run; `null` if it would. */
+/**
+ * Returns text that says why a stored failure would not repeat its run, or would reveal a
+ * credential; `null` if it can be stored.
+ */
 export function findStorageProblem(
   scenario: Scenario,
   failure: FailureRecord,
@@ -45,5 +50,8 @@ const advice = 'Make the operations plain data.'
 /** The part of {@link findStorageProblem} that needs no run. */
 export function findUnstorable(plan: Plan): string | null {
   const reason = describeUnstorablePlan(plan)
-  return reason && `${reason}. ${advice}`
+  if (reason !== null) return `${reason}. ${advice}`
+  const variable = showsSecrets() ? undefined : findLeakedVariable(plan)
+  if (variable === undefined) return null
+  return `its operations or parameters contain a credential from the environment variable ${variable}, which a file or token would reveal. Give the test a made-up value, or set ${showSecretsVariable}=1 if this is one.`
 }

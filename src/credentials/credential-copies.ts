@@ -5,6 +5,7 @@ import { inspect } from 'node:util'
 import { getOrCreate } from '../simulator/data/collections.ts'
 import { cutMiddle } from '../simulator/data/format.ts'
 import { escapeBytes } from '../simulator/trace/binary-text.ts'
+import { commonValue, ordinaryValue } from '../simulator/trace/credentials.ts'
 import type { Span } from '../simulator/trace/named-credentials.ts'
 
 /** Any piece of this length counts, because lines, packets and abbreviations cut a long value. */
@@ -19,11 +20,6 @@ const indexedLengthMax = 8_192
 const piecesMax = 4_000_000
 const keyLengthMin = fragmentLengthMin + 1
 const keyLengthMax = pieceLength + 4
-
-/** Such a value also occurs by chance, as an amount, a seed or a key, so it has no copies. */
-const commonValue = /^(?:.{0,3}|\d{0,10})$/s
-/** Such a value, like `postgres`, is also a part of names and sentences, so it counts only in quotes. */
-const ordinaryValue = /^(?:.{0,5}|[A-Za-z][a-z]{0,7})$/s
 
 /** How many characters at the ends of a key are only context. */
 interface Piece {

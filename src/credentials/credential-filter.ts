@@ -1,11 +1,13 @@
 // The one filter for all that people read: reports, logs, errors and the pages without code. A
-// credential is recognized where it has a name, in the output itself or in the data of its run. Every
-// other copy of such a value is then hidden too, since it may be printed without its name.
+// credential is recognized where it has a name, in the output itself, in the data of its run or in the
+// environment. Every other copy of such a value is then hidden too, since it may be printed without
+// its name.
 //
 // The filter is frozen: it gets no further name, encoding or route, because each is a guess that also
 // hides ordinary values. `docs/saved-failures.md` lists what it misses.
 
 import { stripVTControlCharacters } from 'node:util'
+import { readEnvironmentCredentials } from '../corpus/environment-credentials.ts'
 import { formatCommand } from '../corpus/shell-command.ts'
 import { noteRun } from '../explore/replay/run-credentials.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
@@ -79,7 +81,7 @@ export class CredentialFilter {
   hide<Data>(data: Data): Data {
     if (showsSecrets()) return data
     this.learn(data)
-    this.copyFinder.update(this.credentials)
+    this.updateCopyFinder()
     return replaceTexts(data, (text, path) => this.hideInText(text, path))
   }
 
@@ -101,9 +103,15 @@ export class CredentialFilter {
 
   /** For a word that was taken out of a text, and so may be any part of a credential. */
   hideWord(word: string): string {
-    this.copyFinder.update(this.credentials)
+    this.updateCopyFinder()
     if (showsSecrets() || !this.copyFinder.isInCredential(word)) return word
     return formatChecksum(this.copyFinder.identify(word, { start: 0, end: word.length }) ?? word)
+  }
+
+  /** The environment is read each time, because a scenario or a test may load a `.env` file. */
+  private updateCopyFinder(): void {
+    this.copyFinder.update(this.credentials)
+    this.copyFinder.update(readEnvironmentCredentials().keys())
   }
 
   private learnFromText(text: string): void {

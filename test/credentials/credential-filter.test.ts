@@ -72,6 +72,17 @@ it("a program's page has no credential that its report hides in a file", { tags:
   expect((html + flatten([failure, recording])).includes('file-4711')).toBe(false)
 })
 
+it("a test's page hides a credential of the environment, and says so", { tags: 'slow' }, () => {
+  const { html, failure, recording } = readPageOfTest(
+    "process.env.BOT_TOKEN = ['env', 4711].join('-')",
+    `console.log('uses', process.env.BOT_TOKEN)
+    assert.fail()`,
+  )
+  expect(recording.logs![0]!.text).toMatch(/^uses <secret \w+>$/)
+  expect((html + flatten([failure, recording])).includes('env-4711')).toBe(false)
+  expect(html.includes('To see them, set LIGHTCONE_SHOW_SECRETS=1')).toBe(true)
+})
+
 it.each([
   ['a field', { user: { password: 'zq' } }],
   ['a map', new Map([['apiKey', 'zq']])],

@@ -44,8 +44,10 @@ export function renderReportHtml(
   const annotated = filter.collect(() =>
     shrunk ? { ...data, shrunk: annotate(shrunk) } : { ...data, recording: annotate(recording) },
   )
-  const hidden = filter.hide(fromJsonValue(toJsonValue(annotated, { toBase64 })) as ReportData)
-  if (filter.credentials.size === 0 || showsSecrets()) return renderViewer(hidden, null, isServed)
+  const plain = fromJsonValue(toJsonValue(annotated, { toBase64 })) as ReportData
+  const hidden = filter.hide(plain)
+  const hidesNothing = hidden === plain && (filter.credentials.size === 0 || showsSecrets())
+  if (hidesNothing) return renderViewer(hidden, null, isServed)
   const notLive = `${hidden.origin.notLive ?? ''} ${hiddenValuesNote}`.trim()
   return renderViewer({ ...hidden, origin: { ...hidden.origin, notLive } }, null, isServed)
 }

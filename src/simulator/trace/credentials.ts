@@ -16,6 +16,11 @@ const settingsName = /(?:config|configuration|options|opts|settings|credentials|
 const credentialNameInSettings =
   /(?:(?<!fenc(?:e|ing)|lock|lease|page|next|continuation|idempotency)token|authorization|^pass)$/
 
+/** Such a value also occurs by chance, as an amount, a seed or a key, so it has no copies. */
+export const commonValue = /^(?:.{0,3}|\d{0,10})$/s
+/** Such a value, like `postgres`, is also a part of names and sentences, so it counts only in quotes. */
+export const ordinaryValue = /^(?:.{0,5}|[A-Za-z][a-z]{0,7})$/s
+
 export const placeholder = /^<(?:secret [\da-f]+|function|promise)>$/
 /** Too few to identify a value. */
 const checksumCount = 0x1000
