@@ -7,6 +7,7 @@ import { digestMessage, getOwnMessage } from '../../explore/replay/message-summa
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
+import { collectEarlierDates, withMovedDates } from './earlier-dates.ts'
 import {
   findOtherRegion,
   formatRegion,
@@ -36,11 +37,15 @@ export function replayWhereFound<Result extends object>(
   judge: (result: Result) => 'no failure' | 'same failure' | 'other failure',
 ): Result & ReplayRegion {
   const region = findOtherRegion(failure)
-  const [result, usesEarlierFormat] = withRegion(region, () => {
-    const replayed = replay()
-    if (judge(replayed) === 'no failure') requireKnownRegion()
-    return [replayed, hasUsedEarlierFormat()]
-  })
+  const replayThere = (): [Result, boolean] =>
+    withRegion(region, () => {
+      const replayed = replay()
+      if (judge(replayed) === 'no failure') requireKnownRegion()
+      return [replayed, hasUsedEarlierFormat()]
+    })
+  const earlierDates = new Set<Date>()
+  const [result, usesEarlierFormat] =
+    region?.timeZone === undefined ? replayThere() : collectEarlierDates(earlierDates, replayThere)
   if (region === undefined) return result
   const addDoubt = (passing: Result, clause: string) => ({
     ...passing,
@@ -50,10 +55,21 @@ export function replayWhereFound<Result extends object>(
   switch (judge(result)) {
     case 'same failure':
       return { ...result, region }
-    case 'no failure':
+    case 'no failure': {
+      const passing = { ...result, region }
+      // A date does not show whether it was given in local time, so this failure is only a doubt.
+      if (
+        earlierDates.size > 0 &&
+        judge(withMovedDates(region, earlierDates, replay)) === 'same failure'
+      )
+        return addDoubt(
+          passing,
+          `passes with ${where}, but fails if the dates that were made earlier are local times.`,
+        )
       return usesEarlierFormat
-        ? addDoubt({ ...result, region }, `passes with ${where}, but uses a format made earlier.`)
-        : { ...result, region }
+        ? addDoubt(passing, `passes with ${where}, but uses a format made earlier.`)
+        : passing
+    }
     case 'other failure': {
       const here = replay()
       return judge(here) === 'no failure'

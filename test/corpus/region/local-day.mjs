@@ -5,6 +5,8 @@ import { always, defineNode, ms, scenario, seconds } from 'lightcone'
 const { BY, FIXED } = process.env
 const earlierFormat = new Intl.DateTimeFormat('en-US', { hour: 'numeric', hourCycle: 'h23' })
 const noon = new Date(2025, 0, 15, 12)
+export const midnight = new Date(2025, 0, 15)
+const instant = new Date('2025-01-15T00:00:00Z')
 
 const checks = {
   zone: () => new Date(0).getHours() !== 9,
@@ -12,12 +14,15 @@ const checks = {
   locale: () => Number.parseFloat((1.5).toLocaleString()) === 1.5,
   format: () => earlierFormat.format(0) !== '09',
   fixture: () => checks.zone(),
+  date: () => midnight.toISOString().startsWith('2025-01-15'),
+  copy: () => new Date(midnight).getUTCDate() === 15,
 }
 
 export function isCorrect() {
   if (!FIXED) return checks[BY]()
   // Correct wherever the whole process runs.
   if (BY === 'fixture' && noon.getHours() !== 12) throw new Error('The fixture is not at noon.')
+  if (BY === 'date') return instant.getUTCFullYear() === 2025
   return true
 }
 

@@ -20,8 +20,8 @@ function createProject(): VitestProject {
   const project = new VitestProject()
   cpSync('test/corpus/region/local-day.mjs', join(project.folder, 'billing.mjs'))
   const header = `import { afterAll, expect, test } from 'vitest'
-    import billing, { isCorrect } from './billing.mjs'
-    const read = () => new Date(2025, 0).toLocaleString() + new Date(2025, 0).getTime()
+    import billing, { isCorrect, midnight } from './billing.mjs'
+    const read = () => new Date(2025, 0).toLocaleString() + new Date(2025, 0).getTime() + midnight.getTime()
     const before = read()
     afterAll(() => { if (read() !== before) throw new Error('The region has leaked.') })\n`
   for (const [name, test] of Object.entries(tests)) project.write(`${name}.test.mjs`, header + test)
@@ -49,17 +49,22 @@ describe('a failure from another region', { tags: ['slow', 'posix'] }, () => {
     expect(run({ BY }, pool)).toMatchObject([{ errors }, { errors }])
   })
 
-  it('passes silently once it is fixed', () => {
+  it.each([
+    ['zone', 'threads'],
+    ['date', 'forks'],
+  ])('that depended on the %s passes silently once it is fixed', (BY, pool) => {
     const silent = { errors: '', notes: '' }
-    expect(run({ BY: 'zone', FIXED: '1' }, 'threads')).toEqual([silent, silent])
+    expect(run({ BY, FIXED: '1' }, pool)).toEqual([silent, silent])
   })
 
   it.each([
-    ['a format', { BY: 'format' }],
-    ['a date', { BY: 'fixture', FIXED: '1' }],
-  ])('passes with a note if %s from a module has the settings of the machine', (_, env) => {
+    ['a format', { BY: 'format' }, 'forks'],
+    ['a fixture', { BY: 'fixture', FIXED: '1' }, 'forks'],
+    ['a date', { BY: 'date' }, 'forks'],
+    ['a copied date', { BY: 'copy' }, 'threads'],
+  ])('passes with a note if %s from a module has the settings of the machine', (_, env, pool) => {
     const noted = { errors: '', notes: expect.stringContaining('TZ=Asia/Tokyo LC_ALL=de_DE.UTF-8') }
-    expect(run(env)).toEqual([noted, noted])
+    expect(run(env, pool)).toEqual([noted, noted])
   })
 
   it.each([
