@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path'
 import { defaultCorpusName } from '../../corpus/inline-failure.ts'
 
 /** Bounds the cost for each test file in a large project. */
-const foldersMax = 1_000
+const defaultFoldersMax = 1_000
 
 /** Finds a project's files and folders by name, outside packages and hidden folders. */
 export class ProjectFiles {
@@ -11,7 +11,7 @@ export class ProjectFiles {
   readonly isComplete: boolean
   private readonly listings: { readonly folder: string; readonly entries: Dirent[] }[] = []
 
-  constructor(root: string) {
+  constructor(root: string, foldersMax = defaultFoldersMax) {
     const folders = [root]
     for (const folder of folders) {
       if (this.listings.length === foldersMax) break

@@ -21,7 +21,7 @@ export function classifyOwner(named: NamedFailure, testFile: string): 'own' | 'p
     const parts = path.split(sep === '/' ? '/' : /[\\/]/).reverse()
     return [...savedParts, null].findIndex((part, index) => part !== parts[index])
   }
-  const namesakes = new ProjectFiles(projectFolder())
+  const namesakes = new ProjectFiles(projectFolder(), Infinity)
     .find(basename(testFile))
     .filter((path) => realpathSync(path) !== realpathSync(testFile))
   const lead = countSharedParts(testFile) - Math.max(...namesakes.map(countSharedParts))

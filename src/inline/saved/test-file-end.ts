@@ -2,7 +2,6 @@
 // that none of them has taken.
 
 import { realpathSync } from 'node:fs'
-import { basename } from 'node:path'
 import {
   listOwnerNames,
   locateOwnerFile,
@@ -11,7 +10,7 @@ import {
   replayVariable,
 } from '../../corpus/inline-failure.ts'
 import { formatFailureName, type NamedFailure } from '../../corpus/named-replay.ts'
-import { projectFolder } from '../../corpus/project.ts'
+import { isFile, projectFolder } from '../../corpus/project.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { isObject } from '../../simulator/data/kind.ts'
 import type { DiagnosticLevels } from '../../simulator/kernel/diagnostics.ts'
@@ -19,6 +18,7 @@ import { getErrorMessage, UsageError } from '../../simulator/kernel/errors.ts'
 import { reportDiagnostics } from '../../testing/report-diagnostics.ts'
 import { type DeclaredTest, jestFile, type TestFile } from '../jest/jest-state.ts'
 import { findJobChannel } from '../jobs/job-messages.ts'
+import { identifyTestRunner } from '../scheduling/test-runners.ts'
 import { findVitestFile } from '../vitest/vitest-file.ts'
 import type { FailureFiles } from './failure-files.ts'
 import { findOrphanedFailures } from './orphaned-failures.ts'
@@ -33,7 +33,7 @@ const callsByFile = new WeakMap<TestFile, Call[]>()
 let processFile: TestFile | undefined
 
 export function registerCall(files: FailureFiles, levels: DiagnosticLevels | undefined): void {
-  const file = jestFile ?? findVitestFile() ?? getProcessFile(files.testFile)
+  const file = jestFile ?? findVitestFile() ?? getProcessFile()
   watchTestFile(file).push({ files, levels })
 }
 
@@ -48,24 +48,27 @@ export function watchTestFile(file: TestFile): Call[] {
 
 /** If a filter names a test that has been renamed, nothing calls `simulated`. */
 export function watchForSkippedReplay(): void {
-  const file = process.env[replayVariable] && !findJobChannel() && findVitestFile()
-  if (file) watchTestFile(file)
+  if (!process.env[replayVariable] || findJobChannel() || jestFile) return
+  watchTestFile(findVitestFile() ?? getProcessFile())
 }
 
 /** Under other test runners, the tests are known to have ended only when their process does. */
-function getProcessFile(path: string): TestFile {
+function getProcessFile(): TestFile {
   processFile ??= {
-    path,
-    onEnd: (check) =>
-      process.once('beforeExit', () => {
+    path: process.argv[1] ?? '',
+    onEnd(check) {
+      const listener = () => {
         try {
           check(null)
         } catch (error) {
           console.error(getErrorMessage(error))
-          // mocha sets the exit code in a listener of its own.
-          process.once('exit', () => (process.exitCode ||= 1))
+          process.exitCode ||= 1
         }
-      }),
+      }
+      process.once('exit', listener)
+      // By now, mocha has added a listener that sets the exit code, and this one must follow it.
+      process.once('beforeExit', () => process.off('exit', listener).once('exit', listener))
+    },
   }
   return processFile
 }
@@ -80,8 +83,19 @@ function checkFile(
   const notes = paths.flatMap((each) => findOrphanedFailures({ path: each, calls, tests }))
   reportDiagnostics({ diagnostics: mergeLevels(registered) }, notes)
   // Under `node --test`, a shared module may call `simulated` in the process of each test file.
-  const testFiles = tests === null && process.env.NODE_TEST_CONTEXT ? [process.argv[1]!] : paths
+  const isOneFile = tests !== null || process.env.NODE_TEST_CONTEXT
+  const testFiles = isOneFile ? [path] : [...paths, ...listStartedOwners(path)]
   for (const each of testFiles) requireRequestTaken(each, calls)
+}
+
+/** Lists the requested failure's file if this process was started for it. It may have made no call. */
+function listStartedOwners(script: string): string[] {
+  const requested = readRequestedFailure()
+  const owner = requested && locateOwnerFile(requested)
+  const started = identifyTestRunner() === 'mocha' ? process.argv.slice(2) : [script]
+  return started.filter(
+    (path) => owner && isFile(path) && realpathSync(path) === realpathSync(owner),
+  )
 }
 
 /** A note on the whole file has the level that any of its tests sets for its code. */
@@ -106,7 +120,6 @@ function mayBelongElsewhere(requested: NamedFailure, path: string): boolean {
   const owner = locateOwnerFile(requested)
   if (owner !== undefined) return realpathSync(owner) !== realpathSync(path)
   const fileNames = listOwnerNames(requested).map((name) => parseTestFileName(name)!)
-  const project = new ProjectFiles(projectFolder())
-  if (fileNames.flatMap((name) => project.find(name)).some((other) => other !== path)) return true
-  return !project.isComplete && !fileNames.includes(basename(path))
+  const project = new ProjectFiles(projectFolder(), Infinity)
+  return fileNames.flatMap((name) => project.find(name)).some((other) => other !== path)
 }

@@ -1,5 +1,5 @@
 import { execSync } from 'node:child_process'
-import { rmSync } from 'node:fs'
+import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { encodeToken, parseToken } from '../../../src/corpus/token.ts'
@@ -156,6 +156,34 @@ describe('the saved failure of an inline test', { tags: 'slow' }, () => {
     const { status, stderr } = project.runNode(['script/new.mjs'], { LIGHTCONE_REPLAY: token })
     expect(stderr).toMatch(/orphaned-failure.*No test took/s)
     expect(status).toBe(1)
+  })
+
+  it('is refused by a script that no longer replays it, however that ends', () => {
+    const call = "await run({ title: 'own' })()"
+    const runScript = (source: string, env: Record<string, string>, ...flags: string[]) => {
+      project.write('ending/own.mjs', helpers + source)
+      return project.runNode([...flags, 'ending/own.mjs'], env)
+    }
+    const env = { LIGHTCONE_REPLAY: /lc1_\S+/.exec(runScript(call, { BUG: '1' }).stderr)![0] }
+    const refused = { status: 1, stderr: expect.stringContaining('No test took') }
+    const mochaEnding = "process.on('exit', () => { process.exitCode = 0 })"
+    for (const source of ['', 'await pass(); process.exit(0)', `await pass(); ${mochaEnding}`])
+      expect(runScript(source, env), source).toMatchObject(refused)
+    expect(runScript('', env, '--test').status).toBe(1)
+    expect(runScript(`${call}; process.exit(0)`, env).status).toBe(0)
+    project.write('ending/other.mjs', helpers)
+    expect(project.runNode(['ending/other.mjs'], env).status).toBe(0)
+  })
+
+  it('is refused in a large project, once its test file is gone', () => {
+    for (let index = 0; index < 1_000; index++)
+      mkdirSync(join(project.folder, `large/${index}`), { recursive: true })
+    project.write('script/any.mjs', `${helpers}await pass()`)
+    const [token] = /lc1_\S+/.exec(found['deleted/gone']!.errors)!
+    const replay = () => project.runNode(['script/any.mjs'], { LIGHTCONE_REPLAY: token })
+    expect(replay().stderr).toContain('No test took')
+    project.write('large/999/moved/gone.test.mjs', '')
+    expect(replay().status).toBe(0)
   })
 })
 
