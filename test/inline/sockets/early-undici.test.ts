@@ -6,7 +6,7 @@ import { writeTempFile } from '../../programs/inline-programs.ts'
 
 const savesCrypto = Number.parseInt(process.versions.node, 10) >= 24
 
-/** Runs a body against a server that returns the bytes of each request, or of each frame. */
+/** Runs a body against a server that returns the body of a request, or the first frame of a WebSocket. */
 function runScript(body: string, isPreloaded = false) {
   const entry = `${pathToFileURL(builtPackage())}/dist/entries/inline.js`
   const script = `
@@ -20,7 +20,7 @@ function runScript(body: string, isPreloaded = false) {
       const proof = createHash('sha1').update(key).digest('base64')
       socket.write('HTTP/1.1 101 OK\\r\\nUpgrade: websocket\\r\\nConnection: upgrade\\r\\n')
       socket.write('Sec-WebSocket-Accept: ' + proof + '\\r\\n\\r\\n')
-      socket.on('data', (frame) => socket.write(Buffer.from([0x82, frame.length, ...frame])))
+      socket.once('data', (bytes) => socket.write(Buffer.from([0x82, 7, ...bytes.subarray(0, 7)])))
     }
     await simulated({ seeds: 2, corpus: false }, async (sim) => {
       sim.node('server', () =>
@@ -38,7 +38,8 @@ describe('in a script that imports node:http', { tags: 'slow' }, () => {
     const { status, stderr } = runScript(`
       const socket = Object.assign(new WebSocket('ws://server'), { binaryType: 'arraybuffer' })
       await once(socket, 'open')
-      socket.send('a')
+      // Enough to refill the pool of masks in each run.
+      for (let count = 0; count < 2_100; count++) socket.send('a')
       const [{ data }] = await once(socket, 'message')
       assert.deepEqual([...new Uint8Array(data)], [0x81, 0x81, 0, 0, 0, 0, 97])`)
     expect(status, stderr).toBe(0)
