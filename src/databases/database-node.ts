@@ -54,6 +54,8 @@ class DatabaseRun {
   readonly calls: Call[] = []
   /** The results of queries since the server's latest event. Conditions ask after any node's. */
   readonly results = new Map<string, unknown>()
+  /** Whether a lock has kept a query from running since the server's latest event. */
+  hasBlockedQuery = false
   fault: DatabaseFaultKind | null = null
   /** The open connections, with the bytes received since their last window update. */
   readonly connections = new Map<string, number>()
@@ -151,11 +153,22 @@ class DatabaseServer {
     instance.onExit?.()
   }
 
+  /** A shutdown rolls back the open transactions, and so changes no committed row. */
+  releaseLocks(instance: NodeInstance): boolean {
+    const run = this.runs.get(instance.environment)!
+    if (!run.hasBlockedQuery) return false
+    this.findRun(instance).results.clear()
+    this.call(run, { task: () => this.driver.setFault('restart'), now: instance.localNow })
+    ;(instance.state as DatabaseState).events++
+    return true
+  }
+
   private step(instance: NodeInstance, task: () => void): void {
     const { ctx, localNow: now } = instance
     const run = this.findRun(instance)
     const { connections, describer } = run
     run.results.clear()
+    run.hasBlockedQuery = false
     const effects: Partial<DriverHost> = {
       send(connection, bytes) {
         describer?.addReply(connection, bytes.length)
@@ -206,7 +219,10 @@ class DatabaseServer {
       run.calls.push(next)
       return result
     } catch (error) {
-      if (error instanceof UnavailableStateError) throw error
+      if (error instanceof UnavailableStateError) {
+        run.hasBlockedQuery = true
+        throw error
+      }
       if (!(error instanceof QueryError)) this.loadedRun = null
       const message = `${run.instance?.id ?? this.kind}: ${(error as Error).message}`
       throw new UsageError(message, { code: 'unsupported-feature' })
@@ -239,6 +255,7 @@ export function createDatabaseNode(type: ServerType, running: RunningServer): No
       version,
       attach: server.attach.bind(server),
       setFault: server.setFault.bind(server),
+      releaseLocks: server.releaseLocks.bind(server),
     },
     steady: () => true,
     boot: (state: DatabaseState, { instance }: InstanceHolder) => server.boot(instance, state),

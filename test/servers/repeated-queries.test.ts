@@ -1,7 +1,7 @@
-import { seconds } from 'lightcone'
+import { always, seconds } from 'lightcone'
 import { postgres } from 'lightcone/databases'
 import { simulated } from 'lightcone/inline'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { connect } from './plain-servers.mjs'
 
 const db = await postgres({
@@ -11,8 +11,8 @@ const db = await postgres({
     create view clock as select guarded()`,
 })
 
-const run = (body) =>
-  simulated({ seed: 1, corpus: false, diagnostics: 'error' }, async (sim) => {
+const run = (body, options = {}) =>
+  simulated({ seed: 1, corpus: false, diagnostics: 'error', ...options }, async (sim) => {
     sim.node('db', db)
     await body(sim, await connect({ host: 'db' }))
   })
@@ -34,12 +34,32 @@ it('outside a condition, every query reaches the server', () =>
     expect(db.query('select random()')).not.toEqual(db.query('select random()'))
   }))
 
-it('an invariant whose table stays locked is reported', async () => {
-  const lock = (ending) => async (sim, client) => {
-    await client.query('begin; lock table items')
-    sim.always(() => db.query('select from items').length === 0)
-    await client.query(ending)
+describe('an invariant whose table stays locked', () => {
+  const isEmpty = () => db.query('select from items').length === 0
+  const insert = 'insert into items values (1)'
+
+  /** The table is never readable after the writer's statement, since the lock is first in line. */
+  const lockBehind = (ending) => async (sim, writer) => {
+    const locker = await connect({ host: 'db' })
+    await writer.query(`begin; ${insert}`)
+    const locked = locker.query(`begin; lock table items; ${insert}`)
+    await sim.sleep(seconds(1))
+    await writer.query(ending)
+    await locked
   }
-  await expect(run(lock('select 1'))).rejects.toThrow('not-checked:invariant-1')
-  await run(lock('commit'))
+
+  it.each([
+    [
+      'sim.always',
+      (body) =>
+        run((sim, client) => {
+          sim.always(() => isEmpty() || 'no item exists')
+          return body(sim, client)
+        }),
+    ],
+    ['holds', (body) => run(body, { holds: [always('no item exists', db, isEmpty)] })],
+  ])('is checked on the committed rows at the end, in %s', async (_, check) => {
+    await expect(check(lockBehind('commit'))).rejects.toThrow('no item exists')
+    await check(lockBehind('rollback'))
+  })
 })

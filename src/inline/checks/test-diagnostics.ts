@@ -31,7 +31,6 @@ const checkFields = [
   'hasDroppedWork',
   'readValues',
   'definedValues',
-  'invariants',
   'knownFailures',
 ] as const
 
@@ -58,8 +57,6 @@ export class TestDiagnostics {
   private readonly knownFailures = new Map<string, boolean>()
   /** For each known failure, whether each of its selectors of faults has accepted it. */
   private readonly acceptedFaults = new Map<string, Map<string, boolean>>()
-  /** For each `sim.always`, whether it could be evaluated at the end of some run. */
-  private readonly evaluatedInvariants: boolean[] = []
 
   constructor(inline: InlineScenario, coverage: AssertionCoverage) {
     this.inline = inline
@@ -70,8 +67,6 @@ export class TestDiagnostics {
     if (state.hasConditions) this.coverage.addCheck()
     for (const name of state.readValues) this.readValues.add(name)
     for (const name of state.definedValues) this.definedValues.add(name)
-    for (const [index, { isEvaluated }] of state.invariants.entries())
-      this.evaluatedInvariants[index] ||= isEvaluated
     for (const [name, hasFailed] of state.knownFailures)
       this.knownFailures.set(name, hasFailed || this.knownFailures.get(name) === true)
     if (state.hasDroppedWork)
@@ -170,14 +165,6 @@ export class TestDiagnostics {
           case: 'missing-value',
           subject: `${name}/value`,
           message: `the value of '${name}' is read, but always undefined. Its function must return one, and not await endless work.`,
-        })
-    for (const [index, isEvaluated] of this.evaluatedInvariants.entries())
-      if (!isEvaluated)
-        found.add({
-          code: 'not-checked',
-          case: 'unreached-check',
-          subject: `invariant-${index + 1}`,
-          message: `sim.always #${index + 1} was not evaluated, because a table that it reads stayed locked until the end of every run. End the transaction that holds the lock.`,
         })
     // Beside other checks, the pass is true, and the assertion may be meant for a rare outcome.
     const severity = coverage.hasChecked() ? {} : ({ case: 'unreached-check' } as const)

@@ -24,7 +24,6 @@ export function guardCondition(
   state: RunState,
   condition: () => unknown,
   method: 'sim.until' | 'sim.always',
-  status = { isEvaluated: false },
 ): () => unknown {
   state.hasConditions = true
   const refuse = (mistake: string) =>
@@ -37,7 +36,7 @@ export function guardCondition(
       refuse('tests items with an async function. It must be synchronous')
   }
   return () => {
-    const result = observePromises(() => evaluateIfAvailable(condition, status), onPromise)
+    const result = observePromises(() => evaluateIfAvailable(condition), onPromise)
     if (isThenable(result)) throw refuse('returned a promise. It must be synchronous')
     if (hasCreatedPromise)
       emitDiagnostic({
@@ -53,12 +52,11 @@ export function guardCondition(
 }
 
 /** `undefined` passes an invariant and leaves a wait pending, until the next evaluation. */
-function evaluateIfAvailable(condition: () => unknown, status: { isEvaluated: boolean }): unknown {
+function evaluateIfAvailable(condition: () => unknown): unknown {
   try {
-    status.isEvaluated = isEvaluating = true
+    isEvaluating = true
     return runAsObserver(condition)
   } catch (error) {
-    status.isEvaluated = false
     if (error instanceof UnavailableStateError) return undefined
     throw error
   } finally {

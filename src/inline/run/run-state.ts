@@ -56,8 +56,6 @@ export class RunState {
   hasConditions = false
   /** For each `sim.knownFailure` by name, whether it has failed. */
   readonly knownFailures = new Map<string, boolean>()
-  /** For each `sim.always`, whether its latest evaluation could read all its state. */
-  readonly invariants: { isEvaluated: boolean }[] = []
   /** The async nodes whose `handle.value` was read, and those whose function returned one. */
   readonly readValues = new Set<string>()
   readonly definedValues = new Set<string>()
@@ -113,12 +111,6 @@ export class RunState {
     const position = ++this.waitCount
     const extension = this.longerWait?.wait === position ? this.longerWait.by : 0
     return { name, position, extension }
-  }
-
-  addInvariant(): { isEvaluated: boolean } {
-    const status = { isEvaluated: false }
-    this.invariants.push(status)
-    return status
   }
 
   /** Whether an error fails the test even if its node has a listener for uncaught errors. */

@@ -439,7 +439,7 @@ export class TestRun {
     is.callback()(check, 'the argument of sim.always')
     // Every trial of shrinking needs this stack, and only its first frames.
     const origin = this.state.locatesInvariants ? captureStack(true) : null
-    const evaluate = guardCondition(this.state, check, 'sim.always', this.state.addInvariant())
+    const evaluate = guardCondition(this.state, check, 'sim.always')
     const checkInvariant = () => {
       try {
         checkResult(evaluate(), origin)

@@ -111,6 +111,8 @@ export interface NodeDefinition {
     attach(instance: object): void
     /** Starts a fault or, with `null`, returns to normal service. */
     setFault(instance: object, fault: DatabaseFaultKind | null): void
+    /** For the end of a run. If a lock still blocks a query, ends all sessions and returns true. */
+    releaseLocks(instance: object): boolean
   }
   /**
    * Set for the node that runs the body of a `simulated(…)` test. It injects faults, ends the run

@@ -426,6 +426,7 @@ export class Simulation {
     recorder.currentEntry = -1
     recorder.history.restoreValues()
     const history = recorder.history.getHistory()
+    observer.checkLockedTables(this.hosts)
     const unmetGoals = review.confirmsHangs ? [] : undefined
     observer.onEnd(history, isComplete, unmetGoals)
     if (isComplete && recorder.counters.faults.size === 0)

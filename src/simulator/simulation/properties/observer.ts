@@ -182,6 +182,17 @@ export class Observer implements EffectReader {
     this.checker.onHeal(this.eventList.now, this.recorder.events)
   }
 
+  /** At the end of a run, evaluates the invariants that a database's lock has kept waiting. */
+  checkLockedTables(instances: readonly NodeInstance[]): void {
+    const { checker } = this
+    for (const instance of instances) {
+      if (checker.stopped && !checker.isCompletedEarly) return
+      if (!instance.spec.definition.database?.releaseLocks(instance)) continue
+      this.checkDurableState(instance)
+      this.notifyDriver(instance, true)
+    }
+  }
+
   /** Runs the final checks. */
   onEnd(history: History, isComplete: boolean, unmetGoals?: UnmetGoal[]): void {
     const { eventList, recorder, scenario } = this
