@@ -88,6 +88,7 @@ const withSources = (mode: string) => ({
       // The tests of the guard for real servers block connections on purpose.
       '--disable-warning=LIGHTCONE_BLOCKED_CONNECTION',
       '--disable-warning=LIGHTCONE_HERMETIC',
+      '--disable-warning=LIGHTCONE_LEFTOVER_CODE',
     ],
     // Files share their process: to load the engine anew for each takes as long as all the rest.
     // test/tidy/ sees to it that no file leaves anything behind there.

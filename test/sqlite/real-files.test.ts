@@ -108,6 +108,47 @@ describe.each(drivers)('%s', (driver) => {
     })
   })
 
+  /** Runs a script in a new process and folder, with `Database` loaded before lightcone. */
+  function runBeforeLightcone(before: string, after: string): string[] {
+    const code = `const library = require(process.argv[1]), Database = library.DatabaseSync ?? library
+      const db = new Database(process.argv[2] + '/real.db')
+      db.exec('create table t (n)')
+      ${before}
+      const run = (body) => require('lightcone/inline')
+        .simulated({ seed: 1, corpus: false }, () => void body())
+        .then(() => 'passed', ({ name }) => name)
+      async function main() {
+        const outcomes = [${after}]
+        console.log(JSON.stringify([...outcomes, db.prepare('select n from t').all().length]))
+      }
+      main()`
+    const args = ['-e', code, driver === 'node:sqlite' ? driver : betterSqlite3, createFolder()]
+    const { stdout, stderr, status } = spawnSync(process.execPath, args, { encoding: 'utf8' })
+    expect(status, stderr).toBe(0)
+    return JSON.parse(stdout)
+  }
+
+  it('refuses a statement from before lightcone if it may write to a file', () => {
+    const before = `const memory = new Database(':memory:')
+      memory.exec('create table t (n)')
+      const [real, harmless] = [db, memory].map((it) => it.prepare('insert into t values (1)'))
+      const query = db.prepare('select n from t')`
+    const after = `await run(() => query.all()), await run(() => real.run()), real.run().changes,
+      await run(() => harmless.run())`
+    // A statement of node:sqlite does not know its database.
+    const inMemory = driver === 'node:sqlite' ? 'UsageError' : 'passed'
+    expect(runBeforeLightcone(before, after)).toEqual(['passed', 'UsageError', 1, inMemory, 1])
+  })
+
+  it('refuses the write of code that resumes after its run', () => {
+    const before = `let open, outcome
+      const ready = new Promise((resolve) => (open = resolve))
+      const write = () => db.exec('insert into t values (1)')`
+    const after = `await run(() => (outcome = ready.then(write).catch(({ name }) => name))),
+      await (open(), outcome)`
+    expect(runBeforeLightcone(before, after)).toEqual(['passed', 'UsageError', 0])
+  })
+
   it('opens an absolute path on the simulated disk', () => {
     const folder = createFolder()
     const code = `fs.mkdirSync(process.argv[2], { recursive: true })

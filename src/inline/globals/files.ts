@@ -12,7 +12,7 @@ import { type Incarnation, programAdvice } from '../run/incarnation.ts'
 import { runOutsideNodes } from '../run/ownership.ts'
 import { isInFinishHook } from '../run/run-ending.ts'
 import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
-import { isCalledByLoader, isLoadingModule } from './module-loaders.ts'
+import { beginCacheWrite, isLoadingModule } from './module-loaders.ts'
 import { listFunctions } from './real-io.ts'
 import { wrapFunctions } from './wrappers.ts'
 
@@ -58,7 +58,7 @@ const isAllowed = (name: string, args: unknown[]) => isInFinishHook() || isPacka
  * A loader such as tsx writes its cache in the background, in several steps. The first is real, so
  * the others follow after the slice, outside the runs. No run waits for them.
  */
-const isCacheWrite = (name: string) => !readers.has(name) && isCalledByLoader()
+const isCacheWrite = (name: string) => !readers.has(name) && beginCacheWrite()
 
 /** @throws UsageError if the call is not allowed. */
 function callTwin(

@@ -3,6 +3,7 @@ import { installContentDecoders } from '../../programs/describe/content-decoders
 import { createRuntimeError } from '../../simulator/kernel/runtimes.ts'
 import { observeAssertionErrors } from '../checks/hidden-failures.ts'
 import { jestFile, refuseJestSandbox } from '../jest/jest-state.ts'
+import { guardLookups } from '../real-sockets/lookup-guard.ts'
 import { guardThreads } from '../real-sockets/thread-guard.ts'
 import { guardRealSockets } from '../real-sockets/write-guard.ts'
 import { wrapRaces } from '../run/continuations.ts'
@@ -52,6 +53,7 @@ export function installGlobals(): void {
   wrapOutput()
   guardRealSockets()
   guardThreads()
+  guardLookups()
   wrapNet()
   wrapHttp()
   wrapHttp2()

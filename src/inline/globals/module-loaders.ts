@@ -51,3 +51,22 @@ export const isLoadingModule = (): boolean => listFramesAboveLoader() !== null
 export function isCalledByLoader(): boolean {
   return listFramesAboveLoader()?.some(isLoadedCode) === false
 }
+
+/** The files of the hooks that have begun an asynchronous write, whose next steps follow the run. */
+const cacheWriters = new Set<string>()
+
+function findCallingFile(): string | undefined {
+  return captureFrames(framesMax, findCallingFile)
+    .map((frame) => normalize(toFilePath(frame.getFileName() ?? 'node:')))
+    .find((path) => !path.startsWith('node:') && !path.startsWith(libraryRoot))
+}
+
+/** Like `isCalledByLoader`, for an asynchronous write. It records the caller for `isCacheWriter`. */
+export function beginCacheWrite(): boolean {
+  if (!isCalledByLoader()) return false
+  const file = findCallingFile()
+  if (file !== undefined && isInstalled(file)) cacheWriters.add(file)
+  return true
+}
+
+export const isCacheWriter = (): boolean => cacheWriters.has(findCallingFile() ?? '')

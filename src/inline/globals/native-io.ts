@@ -4,6 +4,8 @@
 
 import { ChildProcess } from 'node:child_process'
 import { constants, WriteStream } from 'node:fs'
+import { findLeftoverCode } from '../real-sockets/leftover-code.ts'
+import { listActiveHandles } from '../real-sockets/node-internals.ts'
 import { type Incarnation, programAdvice, realWorldAdvice } from '../run/incarnation.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
 import { isInFinishHook } from '../run/run-ending.ts'
@@ -13,6 +15,7 @@ import { listFunctions } from './real-io.ts'
 import { wrap } from './wrappers.ts'
 
 const fileAction = 'used a real file'
+const spawnAction = 'started a real process'
 const readers = /^(access|close|exists|get|internalModule|legacyMain|read|realpath|[fl]?stat)/
 const openers = new Set(['open', 'openFileHandle', 'readFileUtf8'])
 const writeFlags = constants.O_WRONLY | constants.O_RDWR | constants.O_CREAT | constants.O_TRUNC
@@ -23,20 +26,30 @@ function changesFile(name: string, [target, flags]: unknown[]): boolean {
   return !readers.test(name) && !outputDescriptors.includes(target)
 }
 
+/** @param isRefused Also learns whether the caller is a node, and not code left by a run. */
 function refuseCall(
   owner: object,
   name: string,
   action: string,
-  isRefused: (args: unknown[]) => boolean = () => true,
+  isRefused: (args: unknown[], isNode: boolean) => boolean = () => true,
+  onReturn?: (self: never) => void,
 ): void {
   wrap(owner, name, {
     apply(original, self, args) {
       const node = getCurrentOwner() as Incarnation | null
-      if (node !== null && isRefused(args) && !isInFinishHook() && !isCalledByLoader())
-        throw node.refuse(action, action === fileAction ? programAdvice : realWorldAdvice)
-      return Reflect.apply(original, self, args)
+      const code = node ?? findLeftoverCode()
+      if (code && isRefused(args, node !== null) && !isInFinishHook() && !isCalledByLoader())
+        throw code.refuse(action, action === fileAction ? programAdvice : realWorldAdvice)
+      const result = Reflect.apply(original, self, args)
+      onReturn?.(self as never)
+      return result
     },
   })
+}
+
+/** Each child process with a channel has a `send` of its own. */
+function refuseMessages(child: ChildProcess): void {
+  refuseCall(child, 'send', 'sent a message to a real process')
 }
 
 const missingBindings = new Set<string>()
@@ -59,15 +72,26 @@ export function wrapNativeIo(): void {
   const isRequest = (arg: unknown) =>
     typeof arg === 'symbol' || arg instanceof Reflect.get(files, 'FSReqCallback')
   for (const name of listFunctions(files))
-    refuseCall(files, name, fileAction, (args) => changesFile(name, args) || args.some(isRequest))
+    refuseCall(
+      files,
+      name,
+      fileAction,
+      (args, isNode) => changesFile(name, args) || (isNode && args.some(isRequest)),
+    )
   // Node.js 26 has classes such as `WriteFileJob`, which do a whole operation in one request.
   for (const [name, job] of Object.entries(files))
-    if (name.endsWith('Job')) refuseCall(job.prototype, 'run', fileAction)
+    if (name.endsWith('Job'))
+      refuseCall(
+        job.prototype,
+        'run',
+        fileAction,
+        (_, isNode) => isNode || !name.startsWith('Read'),
+      )
   // A stream that is busy would buffer the data, and write it after the run.
   for (const name of ['write', 'end']) refuseCall(WriteStream.prototype, name, fileAction)
-  for (const owner of [
-    ChildProcess.prototype,
-    loadBindingOrWarn('spawn_sync', 'start real processes'),
-  ])
-    refuseCall(owner, 'spawn', 'started a real process')
+  refuseCall(loadBindingOrWarn('spawn_sync', 'start real processes'), 'spawn', spawnAction)
+  refuseCall(ChildProcess.prototype, 'spawn', spawnAction, undefined, refuseMessages)
+  refuseCall(ChildProcess.prototype, 'kill', 'sent a signal to a real process')
+  for (const handle of listActiveHandles())
+    if (handle instanceof ChildProcess) refuseMessages(handle)
 }

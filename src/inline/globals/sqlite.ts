@@ -16,13 +16,14 @@ import {
   TRANSACTION_VERBS,
 } from '../../programs/sqlite/statements.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
-import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
+import { findLeftoverCode, type SimulatedCode } from '../real-sockets/leftover-code.ts'
+import { findCurrentNode, importOrderAdvice } from '../run/incarnation.ts'
 import { runOutsideNodes } from '../run/ownership.ts'
 import { isInFinishHook } from '../run/run-ending.ts'
 import { withoutWarnings } from '../without-warnings.ts'
 import { syncPrefixedExports } from './builtin-modules.ts'
 import { VirtualTime } from './sqlite-time.ts'
-import { type VirtualFunction, wrap, wrapFunctions } from './wrappers.ts'
+import { wrap } from './wrappers.ts'
 
 /** The members that either library has. */
 interface RealDatabase {
@@ -33,13 +34,15 @@ interface RealDatabase {
 }
 
 interface RealStatement {
-  readonly database?: RealDatabase
+  readonly database?: object
   readonly source?: string
   readonly sourceSQL?: string
 }
 
 /** A statement of `node:sqlite` does not know its database. */
 const databases = new WeakMap<RealStatement, RealDatabase>()
+
+const findSimulatedCode = (): SimulatedCode | null => findCurrentNode() ?? findLeftoverCode()
 
 const advice =
   "Run the service with program() from lightcone/host, which simulates its disk, or open ':memory:'."
@@ -52,9 +55,9 @@ function readValue(database: RealDatabase, sql: string): unknown {
 }
 
 /** A node cannot attach a file, so it needs to look for one only once. */
-const attachments = new WeakMap<Incarnation, WeakMap<RealDatabase, boolean>>()
+const attachments = new WeakMap<SimulatedCode, WeakMap<RealDatabase, boolean>>()
 
-function hasFile(node: Incarnation, database: RealDatabase): boolean {
+function hasFile(node: SimulatedCode, database: RealDatabase): boolean {
   if (database.memory === false || database.location?.()) return true
   const known = getOrCreate(attachments, node, () => new WeakMap<RealDatabase, boolean>())
   try {
@@ -96,19 +99,28 @@ interface SqlCall {
 }
 
 /** @throws UsageError if a statement could reach any file, whatever its connection has open. */
-function parseAllowed(node: Incarnation, sql: string): Statement[] {
+function parseAllowed(node: SimulatedCode, sql: string): Statement[] {
   const statements = splitScript(sql).map(parseStatement)
   const [feature] = statements.map(findRefusal).find(Boolean) ?? []
   if (feature !== undefined) throw node.refuse(`used ${feature}`, advice)
   return statements
 }
 
-function guard(node: Incarnation, { database, sql, isLazy }: SqlCall, run: () => unknown): unknown {
+function guard(
+  node: SimulatedCode,
+  { database, sql, isLazy }: SqlCall,
+  run: () => unknown,
+): unknown {
   if (typeof sql !== 'string' || isInFinishHook()) return run()
   const statements = parseAllowed(node, sql)
   const others = statements.filter(({ pragma }) => pragma?.name !== 'query_only')
   if (others.every((it) => isQuery(it) || TRANSACTION_VERBS.test(it.verb))) return run()
-  if (database === undefined || database.readonly || !hasFile(node, database)) return run()
+  if (database === undefined)
+    throw node.refuse(
+      'ran a SQLite statement that may write to a real file',
+      `It was prepared before lightcone loaded, so its database is unknown. ${importOrderAdvice}`,
+    )
+  if (database.readonly || !hasFile(node, database)) return run()
   const canBeTried =
     others.length === statements.length &&
     (!isLazy || others[0]!.pragma !== null) &&
@@ -118,9 +130,14 @@ function guard(node: Incarnation, { database, sql, isLazy }: SqlCall, run: () =>
   return outcome.result
 }
 
-const refuseBackup: VirtualFunction = (node, _args, callOriginal) => {
-  if (isInFinishHook()) return callOriginal()
-  throw node.refuse("used SQLite's backup, which writes a real file", advice)
+function refuseBackup(owner: object): void {
+  wrap(owner, 'backup', {
+    apply(original, self, args) {
+      const node = findSimulatedCode()
+      if (node === null || isInFinishHook()) return Reflect.apply(original, self, args)
+      throw node.refuse("used SQLite's backup, which writes a real file", advice)
+    },
+  })
 }
 
 /** Opening a database that does not exist creates its file. */
@@ -131,7 +148,7 @@ function guardConstructor(
 ): void {
   wrap(library, name, {
     construct(original, args, newTarget) {
-      const node = findCurrentNode()
+      const node = findSimulatedCode()
       const path = node === null || isInFinishHook() || mustExist(args) ? null : findPath(args[0])
       if (path !== null && !runOutsideNodes(() => existsSync(path)))
         throw node!.refuse(`tried to create the real SQLite file '${path}'`, advice)
@@ -165,15 +182,20 @@ function wrapExecution(
           ? time.runScript(database, sql, (part) => execute([part]))
           : time.runStatement(database, sql, execute)
       }
-      const node = findCurrentNode()
+      const node = findSimulatedCode()
       return node === null ? run() : guard(node, { ...call, isLazy: name === 'iterate' }, run)
     },
   })
 }
 
-function describeStatement(statement: RealStatement): SqlCall {
-  const database = databases.get(statement) ?? statement.database
-  return { database, sql: statement.source ?? statement.sourceSQL }
+/** A statement of better-sqlite3 refers to a wrapper, which has the native object under a symbol. */
+function findNativeDatabase(
+  { database }: RealStatement,
+  prototype: object,
+): RealDatabase | undefined {
+  return Object.getOwnPropertySymbols(database ?? {})
+    .map((key) => Reflect.get(database!, key))
+    .find((value) => Object.prototype.isPrototypeOf.call(prototype, value))
 }
 
 function describeTag({ db }: { db: RealDatabase }, [parts]: unknown[]): SqlCall {
@@ -182,15 +204,22 @@ function describeTag({ db }: { db: RealDatabase }, [parts]: unknown[]): SqlCall 
 
 function wrapPrototypes(time: VirtualTime, database: object, statement: object): void {
   wrapExecution(time, database, 'exec', (self: RealDatabase, [sql]) => ({ database: self, sql }))
-  for (const name of EXECUTING_METHODS) wrapExecution(time, statement, name, describeStatement)
-  wrapFunctions(database, 'database.', {
-    applyChangeset: (node, _args, callOriginal, self: RealDatabase) =>
-      guard(node, { database: self, sql: 'applyChangeset' }, callOriginal),
-    backup: refuseBackup,
+  const describeStatement = (self: RealStatement): SqlCall => ({
+    database: databases.get(self) ?? findNativeDatabase(self, database),
+    sql: self.source ?? self.sourceSQL,
   })
+  for (const name of EXECUTING_METHODS) wrapExecution(time, statement, name, describeStatement)
+  wrap(database, 'applyChangeset', {
+    apply(original, self, args) {
+      const node = findSimulatedCode()
+      const run = () => Reflect.apply(original, self, args)
+      return node === null ? run() : guard(node, { database: self, sql: 'applyChangeset' }, run)
+    },
+  })
+  refuseBackup(database)
   wrap(database, 'prepare', {
     apply(original, self, args) {
-      const node = findCurrentNode()
+      const node = findSimulatedCode()
       const isPragma = typeof args[0] === 'string' && /pragma/i.test(args[0])
       if (node !== null && isPragma && !isInFinishHook()) parseAllowed(node, args[0])
       const prepared = Reflect.apply(original, self, args)
@@ -231,7 +260,7 @@ function wrapNodeSqlite(): void {
   const { DatabaseSync, StatementSync } = sqlite
   const time = new VirtualTime(adaptDatabaseSync, () => new DatabaseSync(':memory:'))
   wrapPrototypes(time, DatabaseSync.prototype, StatementSync.prototype)
-  wrapFunctions(sqlite, 'sqlite.', { backup: refuseBackup })
+  refuseBackup(sqlite)
   guardConstructor(sqlite, 'DatabaseSync', ([, options]) => Object(options).readOnly === true)
   // Each tag store has a prototype of its own.
   wrap(DatabaseSync.prototype, 'createTagStore', {

@@ -131,6 +131,11 @@ function isSameClient(first: Cause, second: Cause): boolean {
 
 export const isCausedByRun = (): boolean => currentCause === 'run'
 
+/** Lets the rest of the running callback, and the work that it starts, have no cause. */
+export function clearCause(): void {
+  currentCause = undefined
+}
+
 /** Returns the connection whose client or caller is running, if any. */
 export function findRelatedConnection(): RealConnection | undefined {
   return typeof currentCause === 'object' ? currentCause.connection : undefined
@@ -177,19 +182,17 @@ export function runAsEventOf(connection: RealConnection, callback: () => void): 
   }
 }
 
-/** For the hermetic mode, in which no cause matters. A later `suspendCauses` follows them again. */
-export function stopFollowingCauses(): void {
+/**
+ * Runs the synchronous runs of a test at full speed, and follows causes from then on.
+ * @param followsConnections False in the hermetic mode, in which only a run matters as a cause.
+ */
+export function suspendCauses<Result>(work: () => Result, followsConnections = true): Result {
   disableHook()
   stopWatchingRuns()
-}
-
-/** Runs the synchronous runs of a test at full speed, and follows causes from then on. */
-export function suspendCauses<Result>(work: () => Result): Result {
-  stopFollowingCauses()
   try {
     return work()
   } finally {
-    updateHook()
+    if (followsConnections || hasResumedRun || hasLeakedIo) updateHook()
     if (!hasResumedRun) watchRuns()
   }
 }

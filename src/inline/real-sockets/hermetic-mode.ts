@@ -9,7 +9,6 @@ import { type LookupFunction, Server, Socket } from 'node:net'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { AnyFunction } from '../globals/wrappers.ts'
 import { isTrackingOwners } from '../run/ownership.ts'
-import { stopFollowingCauses } from './causes.ts'
 
 /** Unaffected by fake timers that a test installs later. */
 const { nextTick } = process
@@ -29,7 +28,6 @@ let isInstalled = false
 export function enterHermeticMode(newOrigin: Origin): void {
   origin = newOrigin
   isHermetic = true
-  stopFollowingCauses()
   if (isInstalled) return
   isInstalled = true
   refuseIncomingConnections()

@@ -173,7 +173,7 @@ export let realClientCheck: RealClientCheck | undefined
  * @throws UsageError if they have used a client of a real server, whatever else they did.
  */
 export function refuseRealClients<Result>(runTest: () => Result, isFirstSlice: boolean): Result {
-  if (isHermetic) return runTest()
+  if (isHermetic) return suspendCauses(runTest, false)
   if (missingInternals.length > 0)
     throw new UsageError(
       `lightcone cannot keep this test from reaching real servers, because this runtime (${process.version}) lacks ${missingInternals.join(', ')}. Remove allowRealServers() and LIGHTCONE_REAL_SERVERS, or use Node.js 20 to 26.`,

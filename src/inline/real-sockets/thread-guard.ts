@@ -36,10 +36,15 @@ interface StartedThread {
 
 const startedThreads = new Set<StartedThread>()
 
+/** The ids of all threads that `construct` has started. A process numbers its threads from 1. */
+const knownIds = new Set<number>()
+
+const isForeign = (path: string) => !path.startsWith(libraryRoot) && !toolFiles.test(path)
+
 /** Returns the file that has called `callee`; `null` if it is lightcone's or a tool's. */
 function findForeignCaller(callee: AnyFunction): string | null {
   const path = normalize(toFilePath(captureFrames(1, callee)[0]?.getFileName() ?? ''))
-  return path.startsWith(libraryRoot) || toolFiles.test(path) ? null : path
+  return isForeign(path) ? path : null
 }
 
 function construct(original: AnyFunction, args: unknown[], newTarget: AnyFunction): Worker {
@@ -49,6 +54,7 @@ function construct(original: AnyFunction, args: unknown[], newTarget: AnyFunctio
       findCurrentNode()?.refuse('started a thread', realWorldAdvice) ?? reportRefusal('a thread')
     )
   const worker: Worker = Reflect.construct(original, args, newTarget)
+  knownIds.add(worker.threadId)
   if (starter === null) return worker
   const thread = { worker, starter, scope: findFileScope() }
   startedThreads.add(thread)
@@ -70,21 +76,52 @@ export function guardThreads(): void {
   wrap(workerPrototype, 'postMessage', { apply: postMessage })
 }
 
-/** An earlier file's thread belongs to modules that this file cannot reach. */
-function findRunningThread(): StartedThread | undefined {
-  return [...startedThreads].find(
+/** Only the inspector of the main thread lists threads, and the permission model forbids it. */
+let mayHaveUnknownThreads = workerThreads.isMainThread && !('permission' in process)
+
+/**
+ * Returns the file of a thread that was started before lightcone was loaded. One that evaluates a
+ * string has no file, and cannot be told from lightcone's own.
+ */
+function findUnknownThread(): string | undefined {
+  const areAllKnown = knownIds.size === Math.max(1, ...knownIds)
+  // Jest's environment loads before a file's modules, so an unknown thread is another file's.
+  if (!mayHaveUnknownThreads || areAllKnown || findFileScope() !== undefined) return undefined
+  const files: string[] = []
+  const session = new (process.getBuiltinModule('node:inspector').Session)()
+  session.connect()
+  session.on('NodeWorker.attachedToWorker', ({ params: { workerInfo } }) => {
+    // Only the title has the thread's id.
+    const id = Number(/\d+/.exec(workerInfo.title)?.[0])
+    if (!knownIds.has(id) && workerInfo.url.startsWith('file:'))
+      files.push(normalize(toFilePath(workerInfo.url)))
+  })
+  // It reports the running threads before it returns.
+  session.post('NodeWorker.enable', { waitForDebuggerOnStart: false })
+  session.disconnect()
+  const file = files.find(isForeign)
+  mayHaveUnknownThreads = file !== undefined
+  return file
+}
+
+function describeRunningThread(): string | undefined {
+  // An earlier file's thread belongs to modules that this file cannot reach.
+  const thread = [...startedThreads].find(
     ({ worker, scope }) => worker.threadId !== -1 && scope === findFileScope(),
   )
+  if (thread !== undefined) return `A thread that ${thread.starter} has started`
+  const file = findUnknownThread()
+  return file && `The thread of ${file}`
 }
 
 /** @throws UsageError if a thread from before the hermetic mode does not end within two seconds. */
 export async function waitForEarlierThreads(): Promise<void> {
   if (!isHermetic) return
-  for (let pollCount = 0; pollCount < pollCountMax && findRunningThread(); pollCount++)
+  for (let pollCount = 0; pollCount < pollCountMax && describeRunningThread(); pollCount++)
     await new Promise((resolve) => realSetTimeout(resolve, pollIntervalMs))
-  const thread = findRunningThread()
+  const thread = describeRunningThread()
   if (thread !== undefined)
     throw new UsageError(
-      `A thread that ${thread.starter} has started is still running, and could send the test's data to a real server. End it before simulated(), or do not start it in tests. ${describeOptOut()}`,
+      `${thread} is still running, and could send the test's data to a real server. End it before simulated(), or do not start it in tests. ${describeOptOut()}`,
     )
 }

@@ -33,6 +33,22 @@ describe.each(['node', 'vitest'])('under %s', { tags: ['slow', 'posix'] }, (runn
 })
 
 test.for([
+  ['a message to an earlier process', 'earlier.send(1)', 'sent a message'],
+  ['a message to a later process', 'later.send(1)', 'sent a message'],
+  ['a signal', 'later.kill()', 'sent a signal'],
+] as const)('a run cannot send %s', { tags: 'slow' }, ([, call, action]) => {
+  const before = `import { spawn } from 'node:child_process'
+    const code = "process.on('message', () => console.log('received'))"
+    const start = () => spawn(process.execPath, ['-e', code], { stdio: [0, 1, 2, 'ipc'] })
+    globalThis.earlier = start()
+    // By now, lightcone has loaded.
+    queueMicrotask(() => (globalThis.later = start()).unref())`
+  const { stdout, stderr } = runInlineScript(`${call}; assert.fail()`, { before })
+  expect(stderr).toContain(`${action} to a real process`)
+  expect(stdout).toBe('')
+})
+
+test.for([
   ['warns once of each missing guard without', 'delete process.binding', ['fs', 'spawn_sync']],
   ['warns of nothing with', '', []],
 ] as const)('an inline test %s process.binding', { tags: 'slow' }, ([, before, names]) => {

@@ -2,6 +2,7 @@
 // test/installed/test-runners.test.ts covers Jest and mocha.
 
 import { execFile, spawn } from 'node:child_process'
+import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { promisify } from 'node:util'
@@ -128,6 +129,63 @@ describe('a script', { tags: 'slow' }, () => {
     expect(await runScript("new Worker('', { eval: true }); await run()")).toMatchObject({
       code: 0,
     })
+  })
+
+  it.for([
+    ['is refused beside', 'idle.mjs', '', 1],
+    ['waits for the end of', 'idle.mjs', 'setTimeout(() => worker.terminate(), 100)', 0],
+    ["runs beside a tool's as", 'node_modules/esbuild/main.mjs', '', 0],
+  ] as const)('%s a thread from before lightcone', async ([, file, ending, code]) => {
+    const { runNode } = await createProject({
+      [file]: 'setInterval(() => {}, 1e3)',
+      'main.mjs': `import { once } from 'node:events'
+        import { register } from 'node:module'
+        import { Worker } from 'node:worker_threads'
+        register('data:text/javascript,')
+        const worker = new Worker('./${file}')
+        await once(worker, 'online')
+        worker.unref()
+        const { simulated } = await import('lightcone/inline')
+        ${ending}
+        await simulated({ seeds: 2 }, () => {})`,
+    })
+    const output = expect.stringMatching(code === 0 ? '' : /idle.mjs is still running/)
+    expect(await runNode(['main.mjs'])).toMatchObject({ code, output })
+  })
+
+  it.for([
+    ['sends no DNS query', '', ['localhost', '127.0.0.1'], 0],
+    ['has DNS after an opt-out', 'allowRealServers()', ['a.test', 'localhost', '127.0.0.1'], 3],
+  ] as const)('%s', async ([, start, lookups, queryCount]) => {
+    const queries: Buffer[] = []
+    const resolver = createSocket('udp4', (query, { port, address }) => {
+      queries.push(query)
+      // The flags of a response which says that the name does not exist.
+      query.writeUInt16BE(0x8183, 2)
+      resolver.send(query, port, address)
+    })
+    onTestFinished(() => resolver.close())
+    await once(resolver.bind(0, '127.0.0.1'), 'listening')
+    const before = `import dns from 'node:dns'
+      dns.setServers(['127.0.0.1:${resolver.address().port}'])
+      globalThis.lookups = []
+      dns.lookup = (name, done) => done(null, lookups.push(name))`
+    const body = `import dns from 'node:dns'
+      const { lookup, resolveMx } = dns
+      const own = new dns.Resolver()
+      own.setServers(dns.getServers())
+      ${start}
+      await run()
+      await new Promise((done) => resolveMx('a.test.', done))
+      await new Promise((done) => own.resolveTxt('a.test.', done))
+      await dns.promises.resolve4('a.test.').catch(() => {})
+      for (const name of ['a.test', 'localhost', '127.0.0.1'])
+        await new Promise((done) => lookup(name, done))
+      console.log(JSON.stringify(lookups))`
+    const { output } = await runScript(body, {}, before)
+    expect(output).toContain(JSON.stringify(lookups))
+    expect(output.includes('refused a real DNS query')).toBe(queryCount === 0)
+    expect(queries).toHaveLength(queryCount)
   })
 
   it('sends no message to a thread from before lightcone', async () => {
