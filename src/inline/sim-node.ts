@@ -16,6 +16,7 @@ import { formatContents } from './report/node-describer.ts'
 import { runAsOperation } from './run/async-sources.ts'
 import { findCurrentNode, type Incarnation } from './run/incarnation.ts'
 import { copyData, toMessage } from './run/messages.ts'
+import type { RunState } from './run/run-state.ts'
 import type { SimNode } from './sim-interface.ts'
 import { type CapturedStack, captureStack, listUserAndPackageFrames } from './stack-frames.ts'
 
@@ -70,6 +71,23 @@ export function createRejection(name: string, text: string, origin: CapturedStac
       stack = replacement
     },
   })
+}
+
+export function createUnfinishedError(
+  call: string,
+  origin: CapturedStack | null,
+  advice = '',
+): Error {
+  const text = `${call} was still pending when the test body returned. Await it. ${advice}`
+  return createRejection('UnfinishedError', text.trimEnd(), origin)
+}
+
+/** Returns the node that is using the `sim` of this run, or one of its handles. */
+export function getCaller(run: RunState): Incarnation {
+  const caller = findCurrentNode()
+  if (caller?.run === run && !run.isOver) return caller
+  const error = new UsageError('A sim or node handle was used after its run had ended.')
+  throw caller?.run.refuse(error) ?? error
 }
 
 /** @param isConnected False while the test's nodes are being discovered; messages are dropped. */

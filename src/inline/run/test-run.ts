@@ -3,7 +3,6 @@
 // on it unchanged. Invariant: a promise of the API is settled only in an event of the node that
 // asked for it, so the code of a crashed or paused node is never resumed.
 
-import { isAssertionError } from '../../programs/swallowed-errors.ts'
 import { describeFault } from '../../simulator/faults/describe.ts'
 import { markEarlyTimers } from '../../simulator/faults/early-timers.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
@@ -22,14 +21,11 @@ import type {
 import type { ConditionMethod } from '../../simulator/simulation/properties/violation.ts'
 import { getNodeLocations } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { beginAttempt, noteDeliveredFailure } from '../checks/alternatives.ts'
-import { noteTaskError } from '../checks/broken-tasks.ts'
 import { failIfHidden } from '../checks/hidden-failures.ts'
 import {
   warnOfGenerator,
   warnOfIgnoredResult,
   warnOfIneffectiveFault,
-  warnOfMissingValues,
   warnOfUnawaitedEnding,
   warnOfUnfinishedWork,
   warnOfUnmatchedExpect,
@@ -41,13 +37,12 @@ import type { CommandWrapper } from '../generated/nested-commands.ts'
 import { runKnownFailure } from '../known/known-failures.ts'
 import { realClientCheck } from '../real-sockets/real-client-check.ts'
 import type { NodeHandle, Sim, SimNode } from '../sim-interface.ts'
-import { createRejection, createSimNode, reportMisuse } from '../sim-node.ts'
-import { type CapturedStack, captureStack } from '../stack-frames.ts'
+import { createSimNode, getCaller, reportMisuse } from '../sim-node.ts'
 import { AssertionCount } from '../vitest/assertion-count.ts'
 import { countAssertions, takeFinishHooks } from '../vitest/vitest-state.ts'
-import { checkResult, guardCondition } from './conditions.ts'
 import { endFaults } from './fault-ending.ts'
-import { findCurrentNode, Incarnation } from './incarnation.ts'
+import { Incarnation } from './incarnation.ts'
+import { runOnNode } from './node-tasks.ts'
 import { runAsOwner } from './ownership.ts'
 import {
   completeRun,
@@ -56,6 +51,7 @@ import {
   waitForAssertions,
 } from './run-ending.ts'
 import type { RunState } from './run-state.ts'
+import { Waits } from './waits.ts'
 import { Watchers } from './watchers.ts'
 
 /** The name of the node that runs the test body. */
@@ -83,12 +79,11 @@ export class TestRun {
   /** `null` in the run that only discovers which nodes the body declares. */
   readonly scenario: Scenario | null
   private readonly watchers = new Watchers()
+  private readonly waits: Waits
   private readonly assertions: AssertionCount
   private acceptsDeclarations = true
   private hasBodyReturned = false
   private isEndingFaults = false
-  /** The async nodes whose `handle.value` was read since the latest `sim.until` check began. */
-  private readonly readNodes = new Set<string>()
 
   constructor(
     state: RunState,
@@ -100,6 +95,7 @@ export class TestRun {
     this.control = control
     this.scenario = scenario
     this.fakes = new FakeNodes(state, discoveries, scenario?.diagnostics)
+    this.waits = new Waits(state, this.watchers, this.incarnations)
     this.assertions = new AssertionCount(state, discoveries)
     state.isDiscovery = scenario === null
     control.onStateChange((isWithinEvent) => {
@@ -225,13 +221,14 @@ export class TestRun {
         },
         'sim.fake',
       ) as Sim['fake'],
-      sleep: reportMisuse(test, (duration) => this.sleep(duration), 'sim.sleep'),
+      sleep: reportMisuse(test, (duration) => this.waits.sleep(duration), 'sim.sleep'),
       until: reportMisuse(
         test,
-        (condition: () => unknown, timeout: Micros = Infinity) => this.until(condition, timeout),
+        (condition: () => unknown, timeout: Micros = Infinity) =>
+          this.waits.until(condition, timeout),
         'sim.until',
       ) as Sim['until'],
-      always: reportMisuse(test, (check) => this.always(test, check), 'sim.always'),
+      always: reportMisuse(test, (check) => this.waits.always(test, check), 'sim.always'),
       knownFailure: reportMisuse(
         test,
         (name, check, faults?) =>
@@ -267,8 +264,9 @@ export class TestRun {
     this.addDeclaration('sim.node', name, declaration)
     warnOfGenerator(declaration)
     const instance = this.control.instances.find(({ id }) => id === name)
+    const findReady = () => this.findReadyNode(name)
     const getValue = isAsync
-      ? () => this.findReadyNode(name)?.result?.value
+      ? () => findReady()?.result?.value
       : () => (instance?.up ? instance.state : undefined)
     const run = (task: (value: unknown) => unknown) => {
       is.callback()(task, `the argument of run() on '${name}'`)
@@ -277,12 +275,12 @@ export class TestRun {
         `run() needs an async node, but '${name}' is a handler node. Use sim.send or sim.call.`,
       )
       warnOfGenerator(task)
-      return this.runOnNode(name, task)
+      return runOnNode(getCaller(this.state), this.watchers, { name, findReady }, task)
     }
     const readAsyncValue = () => {
       // A node that is down has no value, whatever its function returns.
       if (instance?.up !== false) this.state.readValues.add(name)
-      this.readNodes.add(name)
+      this.waits.noteRead(name)
       return getValue()
     }
     const handle = {
@@ -301,162 +299,10 @@ export class TestRun {
     return node?.isAlive && node.result !== null ? node : undefined
   }
 
-  private getCaller(): Incarnation {
-    const caller = findCurrentNode()
-    if (caller?.run === this.state && !this.state.isOver) return caller
-    const error = new UsageError('A sim or node handle was used after its run had ended.')
-    throw caller?.run.refuse(error) ?? error
-  }
-
-  private runOnNode(name: string, task: (value: unknown) => unknown): Promise<unknown> {
-    const caller = this.getCaller()
-    const origin = this.state.isDiagnostic ? captureStack() : null
-    caller.describer?.code.noteTaskRequest()
-    const source = Function.prototype.toString.call(task)
-    const excuseEarlierAttempts = beginAttempt(this.state, source)
-    return new Promise((resolve, reject) => {
-      let target: Incarnation | undefined
-      let isSettled = false
-      let isDelivered = false
-      const settle = (complete: (outcome: unknown) => void) => (outcome: unknown) => {
-        isSettled = true
-        caller.wake(() => {
-          const deliver = (isDurable: boolean) => {
-            isDelivered = true
-            // A failed assertion is the test's finding, which no crash undoes.
-            if (isDurable || isAssertionError(outcome)) complete(outcome)
-            else reject(createCrashError())
-          }
-          this.waitUntilDurable(caller, target!, deliver)
-        })
-      }
-      const createCrashError = () =>
-        createRejection('CrashError', `${name} crashed during run()`, origin)
-      const onResult = (result: unknown) => {
-        this.state.succeededTasks.add(source)
-        excuseEarlierAttempts()
-        resolve(result)
-      }
-      const onError = (error: unknown) => {
-        noteTaskError(this.state, source, error)
-        noteDeliveredFailure(caller, source, error)
-        reject(error)
-      }
-      const startTask = (node: Incarnation) => {
-        const { describer } = node
-        describer?.noteTask(`${name} starts a task`, task, origin)
-        const execute = async () => {
-          const result = await task(node.result?.value)
-          describer?.addTaskResult(result)
-          return result
-        }
-        execute().then(settle(onResult), settle(onError))
-      }
-      const check = () => {
-        if (target === undefined) {
-          const ready = this.findReadyNode(name)
-          ready?.wake(() => startTask(ready), 'run')
-          target = ready
-        } else if (!isSettled && !target.isAlive) settle(reject)(createCrashError())
-        return isDelivered
-      }
-      const advice = 'For background work, write await handle.run((value) => void value.work()).'
-      this.watchers.watch(caller, check, () =>
-        reject(createUnfinishedError(`run() on ${name}`, origin, advice)),
-      )
-    })
-  }
-
-  /** Like a message, the result of a task leaves its node only once the node's writes are durable. */
-  private waitUntilDurable(
-    caller: Incarnation,
-    node: Incarnation,
-    deliver: (isDurable: boolean) => void,
-  ): void {
-    const { instance } = node
-    const { busyUntil, environment } = instance
-    // There is no snapshot if persisting is instant and cannot fail.
-    if (instance.durableSnapshot === null) deliver(true)
-    else if (!node.isAlive || instance.pendingWriteCount === 0) deliver(node.isAlive)
-    else
-      this.watchers.watch(caller, () => {
-        const { isAlive } = node
-        if (isAlive && instance.pendingWriteCount > 0 && environment.now <= busyUntil) return false
-        caller.wake(() => deliver(isAlive))
-        return true
-      })
-  }
-
-  private sleep(duration: Micros): Promise<void> {
-    is.time({ min: 0 })(duration, 'the duration of sim.sleep')
-    const caller = this.getCaller()
-    caller.refCount++
-    const pending = new Promise<void>((resolve) =>
-      caller.sleep(duration, () => {
-        caller.refCount--
-        resolve()
-      }),
-    )
-    caller.unawaited?.add(pending)
-    return pending
-  }
-
-  private until(condition: () => unknown, timeout: Micros = Infinity): Promise<unknown> {
-    is.callback()(condition, 'the condition of sim.until')
-    is.limit(is.time({ min: 0 }))(timeout, 'the timeout of sim.until')
-    const caller = this.getCaller()
-    const origin = this.state.isDiagnostic ? captureStack() : null
-    const { promise, resolve, reject } = createDeferred()
-    const evaluate = guardCondition(this.state, condition, 'sim.until')
-    const wait = this.state.beginWait('sim.until')
-    let hasTimedOut = false
-    const expire = () => {
-      hasTimedOut = true
-      const text = `The condition of sim.until was not met within ${formatTime(timeout)}`
-      const error = createRejection('TimeoutError', text, origin)
-      this.state.expiredWaits.set(error, wait)
-      reject(error)
-    }
-    const delay = timeout + wait.extension
-    const cancel = Number.isFinite(delay) ? caller.setTimer('sim.until', delay, expire) : null
-    const check = () => {
-      if (hasTimedOut) return true
-      this.readNodes.clear()
-      const value = evaluate()
-      if (!value) return false
-      const nodes = [...this.readNodes].map((name) => this.incarnations.get(name))
-      warnOfMissingValues(caller, nodes)
-      cancel?.()
-      caller.wake(() => resolve(value))
-      return true
-    }
-    const abandon = () => reject(createUnfinishedError('sim.until', origin))
-    this.watchers.watch(caller, check, abandon, 'sim.until')
-    return promise
-  }
-
-  private always(test: Incarnation, check: () => unknown): void {
-    is.callback()(check, 'the argument of sim.always')
-    // Every trial of shrinking needs this stack, and only its first frames.
-    const origin = this.state.locatesInvariants ? captureStack(true) : null
-    const evaluate = guardCondition(this.state, check, 'sim.always')
-    const checkInvariant = () => {
-      try {
-        checkResult(evaluate(), origin)
-      } catch (error) {
-        // The first evaluation is in the body, which might catch the error.
-        this.state.fail(error)
-        throw error
-      }
-      return false
-    }
-    this.watchers.watch(test, checkInvariant, undefined, 'sim.always')
-  }
-
   private inject(given: Fault): Promise<void> {
     const fault = markEarlyTimers(given)
     const { scenario, control } = this
-    const caller = this.getCaller()
+    const caller = getCaller(this.state)
     if (scenario !== null) {
       const { nodes, versions, healAt } = scenario
       validateFault(fault, Object.keys(nodes), Object.keys(versions), 'sim.inject', () =>
@@ -488,7 +334,10 @@ export class TestRun {
 
   private endFaults(): Promise<void> {
     this.state.hasEndedFaults = this.isEndingFaults = true
-    const waits = { sleep: this.sleep.bind(this), until: this.until.bind(this) as Sim['until'] }
+    const waits = {
+      sleep: this.waits.sleep.bind(this.waits),
+      until: this.waits.until.bind(this.waits) as Sim['until'],
+    }
     const isStarting = (node: Incarnation) => node.isAlive && node.result === null
     const ended = endFaults(
       this.control,
@@ -502,7 +351,9 @@ export class TestRun {
       },
     )
     const { longerWait } = this.state
-    return longerWait?.wait === 'endFaults' ? ended.then(() => this.sleep(longerWait.by)) : ended
+    return longerWait?.wait === 'endFaults'
+      ? ended.then(() => this.waits.sleep(longerWait.by))
+      : ended
   }
 
   private evaluateWatchers(isWithinEvent?: true): ConditionFailure | undefined {
@@ -530,19 +381,4 @@ export class TestRun {
     test.wake(() => {})
     return undefined
   }
-}
-
-function createUnfinishedError(call: string, origin: CapturedStack | null, advice = ''): Error {
-  const text = `${call} was still pending when the test body returned. Await it. ${advice}`
-  return createRejection('UnfinishedError', text.trimEnd(), origin)
-}
-
-function createDeferred() {
-  let resolve: (value: unknown) => void = () => {}
-  let reject: (error: Error) => void = () => {}
-  const promise = new Promise((onValue, onError) => {
-    resolve = onValue
-    reject = onError
-  })
-  return { promise, resolve, reject }
 }
