@@ -37,6 +37,7 @@ import {
 } from '../simulator/simulation/simulation.ts'
 import { noteUnusedStep } from '../testing/step-debugging.ts'
 import type { AssertionCoverage } from './checks/assertion-coverage.ts'
+import { type CheckedLists, getCheckedLists, grownList } from './checks/checked-lists.ts'
 import { isSameRun, requireSameRun } from './checks/determinism-check.ts'
 import { skippedCleanupNote, TestDiagnostics } from './checks/test-diagnostics.ts'
 import { recordTimerOrigins } from './checks/timer-origins.ts'
@@ -98,6 +99,8 @@ export class InlineCampaign {
   private readonly failures: FailureHandler
   /** The run of each seed, without its trace. */
   private readonly runs: Run[] = []
+  /** Those of each recorded run. */
+  private readonly checkedLists = new WeakMap<Run, CheckedLists>()
   private progress: TestProgress | undefined
   private jobs: JobPool | undefined
   private runCount = 0
@@ -390,14 +393,16 @@ export class InlineCampaign {
     const isAccepted = run.acceptedFailures?.some(({ property }) => property === noCrash.name)
     // The run may have ended before an event could report the error.
     if (failure !== null && run.verdict !== 'violated' && !isAccepted) throw failure.error
+    if (recordCalls) this.checkedLists.set(run, getCheckedLists(inline.latestRun.state))
     return run
   }
 
   private requireRepeatable(run: Run): void {
-    requireSameRun(
-      run,
-      detectSavedReferences(() => this.execute({ plan: run.plan, record: true })),
-    )
+    const repeated = detectSavedReferences(() => this.execute({ plan: run.plan, record: true }))
+    requireSameRun(run, repeated)
+    const lists = this.checkedLists.get(run)
+    if (lists && this.checkedLists.get(repeated)!.hasGrownSince(lists))
+      this.diagnostics.found.add(grownList)
   }
 
   private *checkSavedFailures(selected: NamedFailure | null): RunSequence {

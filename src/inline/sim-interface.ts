@@ -109,7 +109,8 @@ export interface Sim<Operation = unknown, Drawn = Parameters> extends SimNode {
   /**
    * Checks an invariant now and after every later event. The test fails if the synchronous function
    * `check` throws, as `expect` does, or returns `false`, a message, an error or a list of
-   * problems. `null`, `0`, an empty list and a list of `true` pass.
+   * problems. `true`, `undefined`, `null`, `0`, an empty list and a list of `true` pass. Any other
+   * result, such as a `Set`, leaves the test undecided.
    */
   readonly always: (check: () => unknown) => void
   /**

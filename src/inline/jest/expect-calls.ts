@@ -2,6 +2,7 @@
 // Jest creates its error before it knows the result, so the matchers are wrapped instead.
 
 import { types } from 'node:util'
+import { noteCheckedValue } from '../checks/checked-lists.ts'
 import {
   callMatcherWithChecks,
   excuseRetriedExpect,
@@ -25,6 +26,7 @@ const observeExpect: VirtualFunction = (node, [value]: unknown[], callOriginal) 
   const expectation = { node, value }
   node.run.unmatchedExpects.set(expectation, node)
   forgetInspectedError(node, value)
+  noteCheckedValue(node.run, value)
   return observeMatchers(matchers, expectation, [])
 }
 

@@ -2,6 +2,7 @@
 
 import { inspect, types } from 'node:util'
 import { captureFrames } from '../../corpus/caller.ts'
+import { className, isObject } from '../../simulator/data/kind.ts'
 import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { UnavailableStateError, UsageError } from '../../simulator/kernel/errors.ts'
 import { runAsObserver } from '../../simulator/kernel/observation.ts'
@@ -83,6 +84,14 @@ export function checkResult(result: unknown, origin: CapturedStack | null): void
   if (typeof problem === 'string' && problem !== '') throw reject(problem)
   if (isList && problem !== undefined)
     throw reject(`the check of sim.always returned a list with the problem ${formatItem(problem)}`)
+  // It may be a problem that `find` has found, the sign that all is well, or the result of `push`.
+  if (isProblem(problem))
+    emitDiagnostic({
+      code: 'ignored-input',
+      case: 'ignored-code',
+      subject: 'sim.always/result',
+      message: `the function given to sim.always returned ${isObject(problem) ? `an instance of ${className(problem)}` : `a ${typeof problem}`}, which neither passes nor fails. Return a boolean or an array of problems, or put its body in braces to return nothing.`,
+    })
 }
 
 /** A matcher returns chai's assertion, which has `__flags`, or a promise, which rejects if it fails. */

@@ -2,6 +2,7 @@
 // assertion, and every matcher reads the value from chai's flags.
 
 import { fromKeys } from '../../simulator/data/collections.ts'
+import { noteCheckedValue } from '../checks/checked-lists.ts'
 import {
   callMatcherWithChecks,
   excuseRetriedExpect,
@@ -38,6 +39,7 @@ const withTest: VirtualFunction = (node, _, callOriginal, assertion: { __flags: 
   run.unmatchedExpects.set(flags, node)
   run.latestExpect = flags
   forgetInspectedError(node, value)
+  noteCheckedValue(run, value)
   Object.defineProperty(flags, 'object', {
     get() {
       if (hasBegun) return value

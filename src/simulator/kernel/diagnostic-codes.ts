@@ -107,7 +107,7 @@ export const diagnosticCodes = {
   'ignored-signal': {
     level: 'note',
     meaning:
-      'A call was aborted while its fake ran on without reacting, so the pass assumes that the real API takes the signal.',
+      'A signal fired and a fake did not react, so the pass assumes how the real API treats it.',
   },
   'unloaded-module': {
     level: 'note',
@@ -120,7 +120,7 @@ export const diagnosticCodes = {
   },
   'surviving-state': {
     level: 'error',
-    meaning: 'The data of a fake outlived a run, so later runs did not start as the first did.',
+    meaning: 'The data of a fake, or a list that a check reads, outlived a run.',
   },
   'not-simulated': {
     level: 'warn',
@@ -318,7 +318,7 @@ export const diagnosticCases = {
     code: 'ignored-input',
     level: 'error',
     meaning:
-      'The body of an inline test returns `false` or takes a `done` callback, or a node or task is a generator.',
+      'An inline test has a body that returns `false` or takes a `done` callback, an invariant with an unclear result, or a generator as a node or task.',
   },
   'early-end': {
     code: 'dropped-work',

@@ -196,6 +196,31 @@ const cases: Record<string, Case> = {
     },
     finding: /to be 'paid'/,
   },
+  'a checked list outlives a run': {
+    key: 'surviving-state:expect/list',
+    options: withFaults,
+    createBody(isMended) {
+      const delivered: unknown[] = []
+      return async (sim) => {
+        if (isMended) delivered.length = 0
+        sim.node('mail', (node) => node.onMessage((mail) => delivered.push(mail) > 0))
+        await sim.call('mail', 'receipt').catch(() => {})
+        await sim.endFaults()
+        expect(delivered).toContain('receipt')
+      }
+    },
+    finding: /to include 'receipt'/,
+  },
+  'an invariant returns a problem that is no list': {
+    key: 'ignored-input:sim.always/result',
+    createBody: (isMended) => async (sim) => {
+      const accounts = [{ balance: 0 }]
+      sim.always(() => accounts[isMended ? 'filter' : 'find'](({ balance }) => balance < 0))
+      accounts[0].balance--
+      await sim.sleep(1)
+    },
+    finding: /balance: -1/,
+  },
 }
 
 describe.for(Object.entries(cases))('if %s', { tags: 'slow' }, ([, testCase]) => {
@@ -231,6 +256,25 @@ describe('a correct test passes', { tags: 'slow' }, () => {
           await sim.sleep(ms(10))
         }
     }))
+
+  it('if it checks a constant list or one that it clears, and collects the outcomes of all runs', async () => {
+    const [allowed, log, outcomes] = [new Set([1, 2]), [] as number[], [] as number[]]
+    await run(async (sim) => {
+      await sim.sleep(1)
+      log.length = 0
+      sim.always(() => expect(log).not.toContain(0))
+      do log.push(1 + Math.round(Math.random()))
+      while (Math.random() < 0.5)
+      await sim.sleep(1)
+      expect(allowed).toContain(log[0])
+      outcomes.push(log.length)
+    })
+    expect(outcomes).not.toEqual([])
+  })
+
+  it.for([undefined, null, 0, '', true])('if an invariant returns %j', (result) =>
+    run((sim) => sim.always(() => result)),
+  )
 
   it('if the code under test validates with assert', () =>
     run(async (sim) => {
