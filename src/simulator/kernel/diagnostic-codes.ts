@@ -33,7 +33,7 @@ export const diagnosticCodes = {
   'checker-assumption': {
     level: 'warn',
     meaning:
-      'A checker accepted a run on an assumption that it cannot confirm, such as an initial value.',
+      'A checker accepted a run on an assumption that it cannot confirm, such as a new session.',
   },
   'dropped-work': {
     level: 'warn',
