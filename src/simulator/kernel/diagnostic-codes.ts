@@ -295,8 +295,7 @@ export const diagnosticCases = {
   'unreached-check': {
     code: 'not-checked',
     level: 'error',
-    meaning:
-      'No run of an inline test reached any of its checks, or could evaluate one of its invariants.',
+    meaning: 'No run of an inline test reached any of its checks.',
   },
   'idle-commands': {
     code: 'never-ran',
