@@ -101,7 +101,7 @@ function enterRegion(region: Region | undefined): () => void {
   const patches = new Patches()
   const hasOtherZone = region.timeZone !== undefined && known.timeZone !== host.timeZone
   const isNative = hasOtherZone && isMainThread && known.timeZone !== undefined
-  if (isNative) setTimeZone(known.timeZone!, patches)
+  if (isNative) setTimeZone(known.timeZone!, host.timeZone, patches)
   const rules = new ZoneRules(known.timeZone, known.locale)
   const getRules = () => {
     read('timeZone')
@@ -150,13 +150,14 @@ function resolveLocale(locale: string): Region {
   }
 }
 
-function setTimeZone(timeZone: string, patches: Patches): void {
+function setTimeZone(timeZone: string, hostZone: string, patches: Patches): void {
   const { env } = process
   const { TZ: before } = env
   env.TZ = timeZone
   patches.onRestore(() => {
+    // On Windows, only an assignment changes the zone; a deletion keeps the last one.
+    env.TZ = before ?? hostZone
     if (before === undefined) delete env.TZ
-    else env.TZ = before
   })
 }
 
