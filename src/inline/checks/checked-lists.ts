@@ -41,8 +41,16 @@ export function getCheckedLists(run: RunState): CheckedLists {
   return getOrCreate(listsByRun, run, () => new CheckedLists())
 }
 
-/** Call it with the value of each `expect`. */
-export function noteCheckedValue(run: RunState, value: unknown): void {
+interface MatcherCall {
+  readonly value: unknown
+  readonly matcher: string
+  readonly isNegated: boolean
+}
+
+/** Call it before each matcher. */
+export function noteCheckedValue(run: RunState, { value, matcher, isNegated }: MatcherCall): void {
+  // More entries cannot make a check for an absence pass, as that for a secret in a log.
+  if (isNegated && matcher.startsWith('toContain')) return
   if (types.isProxy(value)) return
   if (Array.isArray(value)) getCheckedLists(run).add(value, value.length)
   else if (types.isSet(value) || types.isMap(value)) getCheckedLists(run).add(value, value.size)

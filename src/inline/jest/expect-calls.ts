@@ -26,7 +26,6 @@ const observeExpect: VirtualFunction = (node, [value]: unknown[], callOriginal) 
   const expectation = { node, value }
   node.run.unmatchedExpects.set(expectation, node)
   forgetInspectedError(node, value)
-  noteCheckedValue(node.run, value)
   return observeMatchers(matchers, expectation, [])
 }
 
@@ -55,6 +54,7 @@ function callMatcher(
   const { node, value } = expectation
   node.run.unmatchedExpects.delete(expectation)
   excuseRetriedExpect(node)
+  noteCheckedValue(node.run, { value, matcher, isNegated: modifiers.includes('not') })
   if (modifiers.every((modifier) => modifier === 'not'))
     warnOfPromise({ value, matcher, expected, isNegated: modifiers.length > 0 })
   if (modifiers.includes('rejects') && types.isPromise(value))

@@ -39,7 +39,6 @@ const withTest: VirtualFunction = (node, _, callOriginal, assertion: { __flags: 
   run.unmatchedExpects.set(flags, node)
   run.latestExpect = flags
   forgetInspectedError(node, value)
-  noteCheckedValue(run, value)
   Object.defineProperty(flags, 'object', {
     get() {
       if (hasBegun) return value
@@ -64,26 +63,40 @@ const withTest: VirtualFunction = (node, _, callOriginal, assertion: { __flags: 
   })
 }
 
+function noteMatcherCall({ run }: Incarnation, matcher: string, assertion: unknown): void {
+  const { object: value, negate: isNegated = false } = (assertion as { __flags: Flags }).__flags
+  noteCheckedValue(run, { value, matcher, isNegated })
+}
+
 /** The frames of the wrapper must not displace the test's own from the stack trace of a failure. */
-const customMatcher: VirtualFunction = (node, _, callOriginal) => {
-  try {
-    return withDeepStacks(() => callMatcherWithChecks(node, callOriginal))
-  } catch (error) {
-    noteMatcherError(node, error)
-    throw error
+function observeCustomMatcher(name: string): VirtualFunction {
+  return (node, _, callOriginal, assertion) => {
+    try {
+      return withDeepStacks(() => {
+        noteMatcherCall(node, name, assertion)
+        return callMatcherWithChecks(node, callOriginal)
+      })
+    } catch (error) {
+      noteMatcherError(node, error)
+      throw error
+    }
   }
 }
 
-function callBuiltInMatcher(matcher: AnyFunction, assertion: unknown, args: unknown[]): unknown {
-  try {
-    return Reflect.apply(matcher, assertion, args)
-  } catch (error) {
+function observeBuiltInMatcher(name: string): ProxyHandler<AnyFunction> {
+  function apply(matcher: AnyFunction, assertion: unknown, args: unknown[]): unknown {
     const node = getCurrentOwner() as Incarnation | null
-    // chai has started the stack trace at the matcher's caller, which is this function.
-    if (isChaiError(error)) Error.captureStackTrace(error as Error, callBuiltInMatcher)
-    else if (node !== null) noteMatcherError(node, error)
-    throw error
+    if (node !== null) noteMatcherCall(node, name, assertion)
+    try {
+      return Reflect.apply(matcher, assertion, args)
+    } catch (error) {
+      // chai has started the stack trace at the matcher's caller, which is this function.
+      if (isChaiError(error)) Error.captureStackTrace(error as Error, apply)
+      else if (node !== null) noteMatcherError(node, error)
+      throw error
+    }
   }
+  return { apply }
 }
 
 /** An inline snapshot finds its line by counting stack frames, so it must not be wrapped. */
@@ -92,7 +105,7 @@ const isWrappable = (name: string) => /^to[A-Z]/.test(name) && !name.includes('S
 export function observeExpectCalls(): void {
   const prototype = findAssertionPrototype() ?? {}
   wrapFunctions(prototype, 'expect.', {
-    ...fromKeys(listCustomMatchers(), () => customMatcher),
+    ...fromKeys(listCustomMatchers(), observeCustomMatcher),
     withTest,
     assert(node, args: unknown[], callOriginal, { __flags: flags }: { __flags: Flags }) {
       const { object: value, promise, negate: isNegated = false, _name: matcher } = flags
@@ -114,5 +127,5 @@ export function observeExpectCalls(): void {
     throws: expectErrors,
   })
   for (const name of Object.keys(prototype).filter(isWrappable))
-    wrap(prototype, name, { apply: callBuiltInMatcher })
+    wrap(prototype, name, observeBuiltInMatcher(name))
 }

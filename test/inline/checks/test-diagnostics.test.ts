@@ -41,6 +41,24 @@ interface Case {
   readonly finding?: RegExp
 }
 
+function createListCase(check: (delivered: unknown[]) => unknown, finding: RegExp): Case {
+  return {
+    key: 'surviving-state:expect/list',
+    options: withFaults,
+    createBody(isMended) {
+      const delivered: unknown[] = []
+      return async (sim) => {
+        if (isMended) delivered.length = 0
+        sim.node('mail', (node) => node.onMessage((mail) => delivered.push(mail) > 0))
+        await sim.call('mail', 'receipt').catch(() => {})
+        await sim.endFaults()
+        await check(delivered)
+      }
+    },
+    finding,
+  }
+}
+
 const cases: Record<string, Case> = {
   'no assertion is reached': {
     key: 'not-checked:assertion-1',
@@ -196,21 +214,14 @@ const cases: Record<string, Case> = {
     },
     finding: /to be 'paid'/,
   },
-  'a checked list outlives a run': {
-    key: 'surviving-state:expect/list',
-    options: withFaults,
-    createBody(isMended) {
-      const delivered: unknown[] = []
-      return async (sim) => {
-        if (isMended) delivered.length = 0
-        sim.node('mail', (node) => node.onMessage((mail) => delivered.push(mail) > 0))
-        await sim.call('mail', 'receipt').catch(() => {})
-        await sim.endFaults()
-        expect(delivered).toContain('receipt')
-      }
-    },
-    finding: /to include 'receipt'/,
-  },
+  'a checked list outlives a run': createListCase(
+    (delivered) => expect(delivered).toContain('receipt'),
+    /to include 'receipt'/,
+  ),
+  'a list that must not be empty outlives a run': createListCase(
+    (delivered) => expect.poll(() => delivered).not.toHaveLength(0),
+    /to not have a length of \+0/,
+  ),
   'an invariant returns a problem that is no list': {
     key: 'ignored-input:sim.always/result',
     createBody: (isMended) => async (sim) => {
@@ -270,6 +281,16 @@ describe('a correct test passes', { tags: 'slow' }, () => {
       outcomes.push(log.length)
     })
     expect(outcomes).not.toEqual([])
+  })
+
+  it('if it checks only that a log of all runs lacks an entry', () => {
+    const log: string[] = []
+    return run(async (sim) => {
+      log.push('signed in')
+      await sim.sleep(1)
+      expect(log).not.toContain('password')
+      expect.soft(log).not.toContainEqual(expect.stringMatching(/password/))
+    })
   })
 
   it.for([undefined, null, 0, '', true])('if an invariant returns %j', (result) =>
