@@ -16,10 +16,14 @@ export function readEnvironmentCredentials(): Map<string, string> {
     const values = isCredential(['settings', name])
       ? [text]
       : findNamedCredentials(text).map(({ credential }) => credential)
-    for (const value of values)
-      if (!commonValue.test(value) && !ordinaryValue.test(value)) credentials.set(value, name)
+    for (const value of values) if (isDistinctive(value)) credentials.set(value, name)
   }
   return credentials
+}
+
+/** Assigning `undefined` to a variable, as a test may to restore one, stores that word. */
+function isDistinctive(value: string): boolean {
+  return !commonValue.test(value) && !ordinaryValue.test(value) && value !== 'undefined'
 }
 
 /** Returns a variable whose credential is in the user's own data of a plan. */

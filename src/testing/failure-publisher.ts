@@ -56,7 +56,7 @@ interface Page {
 interface Publication {
   readonly paragraphs: string[]
   readonly saved: SavedFile | undefined
-  /** Says why the failure was not saved, if that was tried. */
+  /** Says why the failure was not saved, or has no token. */
   readonly problems: string[]
   /** False if no file or token would repeat it. */
   readonly isStorable: boolean
@@ -149,7 +149,9 @@ export class FailurePublisher {
   private save(record: FailureRecord): Pick<Publication, 'saved' | 'problems' | 'isStorable'> {
     const { unshrunk, scenario } = this
     const reportProblem = (text: string, isStorable: boolean) => {
-      const outcome = unshrunk?.path ? `remains unshrunk in ${unshrunk.path}` : 'was not saved'
+      // If no file was to be written, the failure may come from one.
+      const unsaved = unshrunk ? 'was not saved' : 'has no token'
+      const outcome = unshrunk?.path ? `remains unshrunk in ${unshrunk.path}` : unsaved
       return { saved: undefined, problems: [`The failure ${outcome}: ${text}`], isStorable }
     }
     const problem = this.findStorageProblem(record)

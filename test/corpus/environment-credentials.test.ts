@@ -67,6 +67,14 @@ describe('a credential of the environment', { tags: 'slow' }, () => {
     expect(report).not.toMatch(/lc1_|__failures__|4711/)
   })
 
+  it('in a file that was saved earlier does not keep it from being replayed', () => {
+    run('operations', {})
+    const env = { CI: '1', TITLE: 'operations', VALUE: value, BOT_TOKEN: value }
+    const report = project.runNode(['login.mjs'], env).stderr
+    expect(report).toMatch(/still fails.*has no token: .*variable BOT_TOKEN/s)
+    expect(report).not.toMatch(/not saved|lc1_|4711/)
+  })
+
   it.each(['run', 'explain'])('that a scenario sets is kept out of %s', async (command) => {
     const args = [command, 'scenario.mjs', '--seed', '1']
     const { out, err } = await project.runInNewProcess(args, { env: { VALUE: value } })
@@ -77,6 +85,7 @@ describe('a credential of the environment', { tags: 'slow' }, () => {
   it.each([
     ['its variable has an ordinary name', { LOCK_TOKEN: value }, value],
     ['it is a plain word', { VALUE: 'postgres', DB_PASSWORD: 'postgres' }, 'postgres'],
+    ['it is the word undefined', { VALUE: 'undefined', API_KEY: 'undefined' }, 'undefined'],
     ['it is a small number', { VALUE: '86400000', AUTH: '86400000' }, '86400000'],
     ['the user asks', { BOT_TOKEN: value, LIGHTCONE_SHOW_SECRETS: '1' }, value],
   ])('is printed and saved if %s', (_, env, shown) => {
