@@ -1,3 +1,4 @@
+import { always, defineNode, ms, planOf, scenario, seconds, shrink } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { catchFailure } from '../../inline/run-once.ts'
 import { check, createGossipStore } from '../../inline/suites/key-value/stores.ts'
@@ -36,4 +37,43 @@ describe('a failure at the deadline', { tags: 'slow' }, () => {
     expect(message).toContain('after 30 s without new faults')
     expect(message).toMatch(/to 2 operations.*drop messages from the leader/s)
   })
+})
+
+it('shortcuts are tried only with the short deadline, if there is one', () => {
+  let deadline = 'full'
+  const client = defineNode('client', {
+    initial: () => ({ isLate: false }),
+    operations: () => ['read'],
+    boot(_state, ctx) {
+      if (ctx.operations.length > 0) ctx.after(ms(deadline === 'full' ? 100 : 1), 'deadline')
+    },
+    timeout: {
+      deadline(state) {
+        state.isLate = true
+      },
+    },
+  })
+  const waiting = scenario({
+    title: 'Waiting',
+    nodes: { client: client() },
+    until: seconds(1),
+    holds: [always('in time', client, ([state]) => !state!.isLate)],
+  })
+  const withShortDeadline = <Result>(body: () => Result) => {
+    deadline = 'short'
+    const result = body()
+    deadline = 'full'
+    return result
+  }
+  const listDeadlines = (overrides: object) => {
+    const deadlines = new Set<string>()
+    const listShortcuts = () => {
+      deadlines.add(deadline)
+      return []
+    }
+    shrink({ ...waiting, listShortcuts, ...overrides }, planOf(waiting, 1), 'in time')
+    return [...deadlines]
+  }
+  expect(listDeadlines({ withShortDeadline })).toEqual(['short'])
+  expect(listDeadlines({})).toEqual(['full'])
 })
