@@ -76,7 +76,7 @@ describe('watch mode', { tags: ['slow', 'posix'] }, () => {
     await project.run(['run', 'main.ts'])
     project.write('main.ts', `${faulty}\n`)
     await ui.waitFor(/^failed .*1 saved failure does not pass.*still does not hold/s)
-    expect(await (await fetch(await ui.getAddress())).text()).toContain('"told":{')
+    expect(await (await fetch(await ui.getAddress())).text()).toContain('"explained":{')
   })
 })
 
