@@ -4,9 +4,15 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { startCleaner } from '../../processes/cleaner.ts'
 
-/** Removes a folder when its input closes. */
-const CLEANER_SCRIPT = `process.stdin.resume().on('close', () =>
-  require('node:fs').rmSync(process.argv[1], { recursive: true, force: true, maxRetries: 9 }))`
+/**
+ * Removes a folder when its input closes. On Node 24, `rmSync` stops without an error if a file
+ * vanishes meanwhile, as a journal does when a terminated thread's database is closed.
+ */
+const CLEANER_SCRIPT = `process.stdin.resume().on('close', () => {
+  const [fs, folder] = [require('node:fs'), process.argv[1]]
+  for (let attempt = 0; attempt < 9 && fs.existsSync(folder); attempt++)
+    fs.rmSync(folder, { recursive: true, force: true, maxRetries: 9 })
+})`
 
 /** Drawn on import, because randomness is virtual during a run. */
 const rootName = `lightcone-sqlite-${randomUUID()}`
