@@ -1,6 +1,7 @@
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { BuiltCommand } from '../cli/built-command.ts'
+import { readCopied } from './clipboard.ts'
 import { lowScreen, openReport } from './opened-report.ts'
 import { openChromium } from './page.ts'
 
@@ -32,10 +33,7 @@ async function press(page: Page, ...keys: string[]): Promise<void> {
 
 /** Waits until the address is the link that the page copies, and loads it again. */
 async function reload(page: Page): Promise<void> {
-  await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
-  await press(page, 'y')
-  await expect.poll(() => page.locator('.notice').textContent()).toContain('copied')
-  const link = await page.evaluate<string>('navigator.clipboard.readText()')
+  const link = await readCopied(page, 'copied', () => press(page, 'y'))
   await expect.poll(() => page.url()).toBe(link)
   await page.reload()
   await page.waitForSelector('h1')

@@ -2,6 +2,7 @@ import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { exitCodes } from '../../src/cli/exit-codes.ts'
 import { BuiltCommand } from '../cli/built-command.ts'
+import { readCopied } from './clipboard.ts'
 import { readLabels } from './legibility.ts'
 import { lowScreen, openReport } from './opened-report.ts'
 import { openChromium } from './page.ts'
@@ -54,11 +55,8 @@ function createBank(faults: string): string {
     })`
 }
 
-async function open(args: readonly string[], hash = '') {
-  const opened = await openReport(browser, command, args, { ...lowScreen, hash })
-  await opened.page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
-  return opened
-}
+const open = (args: readonly string[], hash = '') =>
+  openReport(browser, command, args, { ...lowScreen, hash })
 
 const click = (page: Page, name: string) =>
   page.getByRole('button', { name, exact: true }).first().click()
@@ -87,9 +85,8 @@ async function expectRepeated(page: Page, verdict: string): Promise<void> {
   const shown = await readShownRun(page)
   expect(shown.verdict).toBe(verdict)
   expect(await replay(await readArguments(page))).toEqual(shown)
-  await click(page, 'Copy its plan')
-  await expect.poll(() => page.locator('.notice').textContent()).toContain('plan is copied')
-  command.write('plan.json', await page.evaluate<string>('navigator.clipboard.readText()'))
+  const plan = await readCopied(page, 'plan is copied', () => click(page, 'Copy its plan'))
+  command.write('plan.json', plan)
   expect(await replay(['replay', 'plan.json'])).toEqual(shown)
 }
 

@@ -10,6 +10,7 @@ import { applyChanges, type Change } from '../../src/viewer/model/what-if/change
 import { parseUrlState } from '../../src/viewer/url-state.ts'
 import { BuiltCommand } from '../cli/built-command.ts'
 import { findSeriousIssues } from './accessibility.ts'
+import { readCopied } from './clipboard.ts'
 import { readLabels } from './legibility.ts'
 import { openReport } from './opened-report.ts'
 import { openChromium } from './page.ts'
@@ -284,15 +285,12 @@ test("clicking the diagram offers what-if changes, and the branch's differences 
 test('Back returns to the previous view, and the link can be copied at any time', async () => {
   const args = ['replay', 'raft/leader-crashes', '--seed', '1']
   const { page, problems } = await openReport(browser, command, args)
-  await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
   const event = () => page.getByRole('slider', { name: 'Event' }).getAttribute('aria-valuetext')
   await page.waitForURL(/event=1&/)
   await page.waitForTimeout(1_100)
   await page.keyboard.press('End')
   const atEnd = await event()
-  await page.keyboard.press('y')
-  await expect.poll(() => page.locator('.notice').textContent()).toContain('copied')
-  const copied = await page.evaluate<string>('navigator.clipboard.readText()')
+  const copied = await readCopied(page, 'copied', () => page.keyboard.press('y'))
   await page.waitForURL(copied)
   await page.goBack()
   await expect.poll(event).toContain('event 1 of')
