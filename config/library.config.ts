@@ -105,7 +105,7 @@ export default defineConfig({
     outDir: 'dist',
     emptyOutDir: false,
     copyPublicDir: false,
-    target: 'node20',
+    target: 'node26',
     minify: false,
     // Explanations and `mutate` read the maps for source locations, and reports for excerpts.
     sourcemap: true,

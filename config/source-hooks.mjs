@@ -11,7 +11,7 @@ export function load(url, context, nextLoad) {
   if (!url.startsWith(sources) || !url.endsWith('.ts')) return nextLoad(url, context)
   const path = fileURLToPath(url)
   const text = readFileSync(path, 'utf8')
-  const options = { target: 'node20', sourcemap: true }
+  const options = { target: 'node26', sourcemap: true }
   const { code, map, errors } = transformSync(path, text, options, tsconfigCache)
   if (errors.length > 0) throw errors[0]
   const sourceMap = JSON.stringify({ version: 3, sources: [url], mappings: map.mappings })
