@@ -4,7 +4,7 @@ on:
   push:
   pull_request:
   schedule:
-    - cron: '17 2 * * *'
+    - cron: "17 2 * * *"
   workflow_dispatch:
 
 permissions:
@@ -58,7 +58,20 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [exhaustive 1/4, exhaustive 2/4, exhaustive 3/4, exhaustive 4/4, selfcheck, installed, newest, servers, languages, firefox, windows]
+        part:
+          [
+            exhaustive 1/4,
+            exhaustive 2/4,
+            exhaustive 3/4,
+            exhaustive 4/4,
+            selfcheck,
+            installed,
+            newest,
+            servers,
+            languages,
+            firefox,
+            windows,
+          ]
     steps:
       - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

@@ -24,9 +24,7 @@ export interface Work {
 
 /** A message from the worker: progress or a result. */
 export type WorkerMessage =
-  | { readonly doing: string }
-  | { readonly row: Row }
-  | { readonly shrunk: ShrunkPlan }
+  { readonly doing: string } | { readonly row: Row } | { readonly shrunk: ShrunkPlan }
 
 /** A failing plan and the number of seeds that it took to find. */
 interface Failure {

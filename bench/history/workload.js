@@ -12,5 +12,5 @@ export async function repeat(count, step) {
 
 /** Waits until `isDone` returns true, for `millis` at most. */
 export async function within(millis, isDone) {
-  for (const end = Date.now() + millis; Date.now() < end && !isDone(); ) await wait(500)
+  for (const end = Date.now() + millis; Date.now() < end && !isDone();) await wait(500)
 }

@@ -4,7 +4,7 @@ import { hostname } from 'node:os'
 import { setTimeout } from 'node:timers/promises'
 
 async function ask(host) {
-  for (let count = 0; ; )
+  for (let count = 0; ;)
     try {
       const options = { method: 'POST', body: JSON.stringify({ count }) }
       count = (await (await fetch(`http://${host}/counts/${count}`, options)).json()).count

@@ -46,7 +46,7 @@ const client = defineProgram<{ visitors: number }, Message, { isFixed: boolean }
   *run(state, ctx) {
     for (let visitor = 1; visitor <= 10; visitor++) {
       yield* ctx.sleep(ctx.random.int(0, ms(50)))
-      for (let isCounted = false; !isCounted; ) {
+      for (let isCounted = false; !isCounted;) {
         if (ctx.options.isFixed) {
           const id = `${ctx.self}.${visitor}`
           isCounted = (yield* ctx.call('server', { type: 'count', id }, ms(20))) !== null

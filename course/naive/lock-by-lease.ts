@@ -16,9 +16,7 @@ import {
  * leased to another client.
  */
 type Message =
-  | { type: 'acquire' }
-  | { type: 'lease'; token: number }
-  | { type: 'write'; token: number }
+  { type: 'acquire' } | { type: 'lease'; token: number } | { type: 'write'; token: number }
 
 const lock = defineNode<{ token: number; until: number }, Message>('lock', {
   initial: () => ({ token: 0, until: 0 }),

@@ -13,8 +13,7 @@ import type { AnyRecord, Output } from '../simulator/node/effects.ts'
 
 /** All clients use one list, so that each read shows the whole order of appends so far. */
 export type ListOperation =
-  | { readonly f: 'append'; readonly value: string }
-  | { readonly f: 'read' }
+  { readonly f: 'append'; readonly value: string } | { readonly f: 'read' }
 
 /** The log that the outputs describe. */
 interface ClaimedLog {

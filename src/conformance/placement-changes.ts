@@ -40,9 +40,7 @@ interface Change {
 
 /** Saved failures store these. */
 export type Step =
-  | Change
-  | { readonly type: 'absent'; readonly member: string }
-  | { readonly type: 'lookups' }
+  Change | { readonly type: 'absent'; readonly member: string } | { readonly type: 'lookups' }
 
 const changeCountMax = 10
 /** Among the first names, one is often a prefix of another, as `node-1` is of `node-12`. */

@@ -25,7 +25,7 @@ export function writeFileAtomically(
     const file = openSync(tempPath, 'w')
     try {
       for (const bytes of chunks)
-        for (let offset = 0; offset < bytes.length; ) {
+        for (let offset = 0; offset < bytes.length;) {
           const length = writeSync(
             file,
             bytes,

@@ -94,7 +94,7 @@ export function* listWork<Seeds>(
   if (searches.includes('long')) yield* listBatches('long', countFinalRuns)
 
   function* listBatches(kind: SearchStage, countNext: BatchSizer): Generator<SearchWork> {
-    for (let tally = getTally(); tally.failed === 0; ) {
+    for (let tally = getTally(); tally.failed === 0;) {
       const done = countRuns(tally, kind)
       const count = countNext(schedule, kind, tally)
       if (count === 0) return

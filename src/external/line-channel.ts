@@ -70,7 +70,7 @@ export class LineChannel {
     const length = Buffer.byteLength(text)
     // Only a line that does not fit into the pipe needs a buffer.
     let bytes: Buffer | undefined
-    for (let offset = 0, waitedMs = 0; offset < length; ) {
+    for (let offset = 0, waitedMs = 0; offset < length;) {
       try {
         offset +=
           offset === 0
@@ -91,7 +91,7 @@ export class LineChannel {
   }
 
   private read(timeoutMs: number, onWait?: WaitListener): string | ChannelFailure {
-    for (let length = 0, waitedMs = 0; ; ) {
+    for (let length = 0, waitedMs = 0; ;) {
       if (length === buffer.length) buffer = Buffer.concat([buffer], 2 * length)
       const end = length + this.readInto(length)
       if (end === length) return createFailure('closed', length)

@@ -6,13 +6,7 @@ import type { VerifyBounds } from '../simulator/simulation/scenario/verify-bound
  * the queued copies of a node's message to itself, and `stopped` the caller's request.
  */
 export type ExhaustedBound =
-  | 'depth'
-  | 'walks'
-  | 'states'
-  | 'memory'
-  | 'time'
-  | 'loopback'
-  | 'stopped'
+  'depth' | 'walks' | 'states' | 'memory' | 'time' | 'loopback' | 'stopped'
 
 const defaultMemoryMegabytes = 1_000
 

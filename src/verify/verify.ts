@@ -91,7 +91,7 @@ function verifyByLevels(scenario: Scenario, options: SearchOptions): Verificatio
 function runLevels({ levels, shard }: ShardedSearch, options: VerifyOptions): void {
   shard.begin()
   const rounds = levels.rounds()
-  for (let next = rounds.next(); !next.done; ) {
+  for (let next = rounds.next(); !next.done;) {
     const reply = shard.execute(next.value[0]!)
     levels.statesPerRound = Math.min(
       statesPerRoundMax,

@@ -242,7 +242,7 @@ describe('the package', () => {
       needs: needs.map((needed) => join(dirname(file), needed)),
     }))
     expect(remaining.length).toBeGreaterThan(50)
-    for (let before = Infinity; remaining.length < before; ) {
+    for (let before = Infinity; remaining.length < before;) {
       before = remaining.length
       const waiting = new Set(remaining.map(({ file }) => file))
       remaining = remaining.filter(({ needs }) => needs.some((needed) => waiting.has(needed)))

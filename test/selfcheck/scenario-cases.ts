@@ -16,14 +16,7 @@ export interface ScenarioCase extends Specification {
 }
 
 type StageName =
-  | 'simulate'
-  | 'explain'
-  | 'verify'
-  | 'campaign'
-  | 'turns'
-  | 'toUphold'
-  | 'check'
-  | 'save'
+  'simulate' | 'explain' | 'verify' | 'campaign' | 'turns' | 'toUphold' | 'check' | 'save'
 
 const stages: Record<StageName, (input: ScenarioCase) => Alarms> = {
   simulate: checkSeeds,

@@ -18,7 +18,7 @@ function runWrites(server, createWriter: () => () => Promise<unknown>): Promise<
   return simulated({ seeds: 2, corpus: false, faults }, async (sim) => {
     sim.node('db', server)
     const write = createWriter()
-    for (let written = 0, failures = 0; written < 2; ) {
+    for (let written = 0, failures = 0; written < 2;) {
       try {
         await write()
         written++

@@ -3,7 +3,7 @@ auth:
   htpasswd:
     file: ./htpasswd
 packages:
-  '**':
+  "**":
     access: $all
     publish: $authenticated
 log: { type: stdout, format: pretty, level: http }

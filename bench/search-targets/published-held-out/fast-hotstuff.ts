@@ -18,8 +18,7 @@ export const bugs = ['commits-across-views']
 type Block = readonly number[]
 
 type Message =
-  | { type: 'propose' | 'vote'; block: Block }
-  | { type: 'newView'; view: number; certified: Block }
+  { type: 'propose' | 'vote'; block: Block } | { type: 'newView'; view: number; certified: Block }
 
 interface State {
   /** The lowest view in which the replica may still vote. */

@@ -3,10 +3,7 @@ import { defineNode, ms } from 'lightcone'
 // Read this code. Your answer goes at the end.
 
 export type Message =
-  | { type: 'beat' }
-  | { type: 'who leads?' }
-  | { type: 'I do' }
-  | { type: 'not me' }
+  { type: 'beat' } | { type: 'who leads?' } | { type: 'I do' } | { type: 'not me' }
 
 /**
  * Becomes leader after 30 ms without a heartbeat from any member whose name sorts before its own.

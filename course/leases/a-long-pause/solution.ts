@@ -3,9 +3,7 @@ import { at, defineNode, defineProgram, ms, pause } from 'lightcone'
 // </imports>
 
 export type Message =
-  | { type: 'lend' }
-  | { type: 'lent'; until: number }
-  | { type: 'write'; line: string }
+  { type: 'lend' } | { type: 'lent'; until: number } | { type: 'write'; line: string }
 
 /** Grants one writer at a time a 50 ms lease. Requests during a lease get no reply. */
 export const lock = defineNode<{ lentUntil: number }, Message>('lock', {

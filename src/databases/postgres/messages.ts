@@ -32,7 +32,7 @@ export function createError(severity: string, code: string, text: string): strin
 /** Reads a count and as many values, each after its length, as in DataRow and Bind. */
 export function readValues(message: string, start = headerLength): (string | null)[] {
   const values: (string | null)[] = []
-  for (let at = start + 2; values.length < readInt16(message, start); ) {
+  for (let at = start + 2; values.length < readInt16(message, start);) {
     const length = readInt32(message, at)
     values.push(length < 0 ? null : message.slice(at + 4, at + 4 + length))
     at += 4 + Math.max(length, 0)
@@ -78,7 +78,7 @@ export function readColumns(description: string): Column[] {
 
 /** Reads up to and including ReadyForQuery, or a fatal error. */
 export function readUntilReady(stream: MessageStream): string[] {
-  for (const messages: string[] = []; ; ) {
+  for (const messages: string[] = []; ;) {
     const message = stream.read()
     messages.push(message)
     if (message[0] === 'Z' || (message[0] === 'E' && readField(message, 'V') === 'FATAL'))

@@ -24,7 +24,7 @@ export function runSetupScript(stream: MessageStream, sql: string, database: str
     execute(stream, `create role ${quoteName(role)} login`)
     createdRoles.add(role)
   }
-  for (let next = findStatement(sql, 0); next !== null; ) {
+  for (let next = findStatement(sql, 0); next !== null;) {
     const { words, start, end } = next
     const text = sql.slice(start, end)
     const copy = /^copy .* from stdin\b/.test(words) ? readCopyData(sql, end) : undefined

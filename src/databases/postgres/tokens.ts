@@ -56,7 +56,7 @@ export function findStatement(sql: string, from: number): StatementRange | null 
   // Rules and functions have semicolons inside parentheses, or between BEGIN ATOMIC and END.
   let parenthesisDepth = 0
   let blockDepth = 0
-  for (let at = from; at < sql.length; ) {
+  for (let at = from; at < sql.length;) {
     const token = readToken(sql, at)
     const { type, text, value } = token
     if (tokens.length === 0) start = at

@@ -43,7 +43,7 @@ const replicaRole = `*5\r\n${encodeString('slave')}${encodeString('primary')}:63
 /** Replaces a text in all strings and errors of a reply, and corrects their lengths. */
 function replaceText(reply: string, text: string, replacement: string): string {
   let result = ''
-  for (let at = 0; at < reply.length; ) {
+  for (let at = 0; at < reply.length;) {
     const bulk = /^\$\d/.test(reply.slice(at, at + 2)) ? parse(reply, at) : null
     const end = bulk?.end ?? reply.indexOf('\r\n', at) + 2
     const replaced = String(bulk?.value ?? reply.slice(at, end)).replace(text, replacement)

@@ -38,14 +38,7 @@ import type { OutageLimiter } from './outage-limiter.ts'
  * holds messages back.
  */
 export type AimedFaultKind =
-  | 'crash'
-  | 'wipe'
-  | 'pause'
-  | 'slow'
-  | 'split'
-  | 'isolation'
-  | 'partition'
-  | 'clog'
+  'crash' | 'wipe' | 'pause' | 'slow' | 'split' | 'isolation' | 'partition' | 'clog'
 
 /** A fault that a generator drew, which a guided run may repeat at another time. */
 export interface FaultTemplate {

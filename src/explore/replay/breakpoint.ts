@@ -8,9 +8,7 @@ import { describeEvent } from '../../simulator/trace/transcript.ts'
  * whose description contains `text`.
  */
 export type Breakpoint =
-  | { readonly at: Micros }
-  | { readonly event: number }
-  | { readonly text: string }
+  { readonly at: Micros } | { readonly event: number } | { readonly text: string }
 
 /**
  * Parses a time (`412ms`), a transcript line number (`#120`) or text to search for in the

@@ -13,7 +13,7 @@ export interface Reduction {
  */
 export function removeChunks({ list, tryWithout, stop }: Reduction, sizeMax = Infinity): void {
   let steps = list()
-  for (let size = Math.min(sizeMax, steps.length); size > 0; ) {
+  for (let size = Math.min(sizeMax, steps.length); size > 0;) {
     for (let end = steps.length; end > 0; end = Math.min(end - size, steps.length)) {
       if (stop()) return
       if (tryWithout(steps.slice(Math.max(0, end - size), end))) steps = list()

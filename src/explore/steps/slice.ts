@@ -140,7 +140,7 @@ function removeSteps(
   }
   if (!isStopped()) listLikelyRemovals(slice).some(tryWithout)
   removeChunks({ list, tryWithout, stop: isStopped })
-  for (let length = Infinity; slice.length < length; ) {
+  for (let length = Infinity; slice.length < length;) {
     length = slice.length
     removeChunks({ list: listLeaves, tryWithout, stop: isStopped }, 1)
     // Steps that can only go together are often adjacent at their node.

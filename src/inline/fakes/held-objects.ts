@@ -91,7 +91,7 @@ export function* listHeldObjects(
     }
   }
   yield* visit(isClass(fake) ? [...readEntries(fake).values()] : [fake])
-  for (let count = 0; count < inspectedFunctionsMax; ) {
+  for (let count = 0; count < inspectedFunctionsMax;) {
     const method = functions.shift() ?? repeatedFunctions.shift()
     if (method === undefined) return canReadHiddenValues()
     yield* visit(listCapturedState(method))

@@ -244,7 +244,7 @@ function drawOperations(
     operations.push({ after, at: random.pick(nodes), ...request })
     return after
   }
-  for (let left = stableAt - nodes.length * burstPause - 1; left > 0; )
+  for (let left = stableAt - nodes.length * burstPause - 1; left > 0;)
     left -= add(Math.min(left, random.int(1, random.pick([burstPause, 3 * pollInterval]))))
   for (const _ of nodes) add(random.int(1, burstPause))
   return operations

@@ -141,7 +141,7 @@ function* callWithRetries(
   request: KeyValueRequest,
   deadline: Micros,
 ): Wait<KeyValueResponse | null> {
-  for (let timeouts = 0; ctx.steadyNow < deadline; ) {
+  for (let timeouts = 0; ctx.steadyNow < deadline;) {
     const { servers, timeout = getGrowingTimeout(timeouts) } = ctx.options
     const response = (yield* ctx.call(state.favourite, request, timeout)) as KeyValueResponse | null
     if (response === null) timeouts++

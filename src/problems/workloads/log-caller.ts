@@ -73,7 +73,7 @@ export class LogCaller {
   private *callWithRetries(request: LogRequest, deadline: Micros): Wait<LogResponse | null> {
     const { state, ctx, rotation, options } = this
     const message = (options.wrap ? options.wrap(request) : request) as never
-    for (let timeouts = 0; ctx.steadyNow < deadline; ) {
+    for (let timeouts = 0; ctx.steadyNow < deadline;) {
       const { servers, timeout = getGrowingTimeout(timeouts) } = options
       const response = (yield* ctx.call(state.favourite, message, timeout)) as LogResponse | null
       if (response === null) timeouts++

@@ -213,7 +213,7 @@ export class AsyncCalls implements SourceTracker {
   /** Follows the calls of packages back to the user's line, or else names a package's line. */
   private locate(start: Creation, isDatabaseCall: boolean): CodeSource {
     let link: CodeSource['link'] = 'stack'
-    for (let creation: Creation | undefined = start; creation !== undefined; ) {
+    for (let creation: Creation | undefined = start; creation !== undefined;) {
       const { frames, context, awaitSite }: Creation = creation
       const own = findCallSites(this.image, frames).find(({ isOwn }) => isOwn)
       if (own !== undefined) return { location: formatCallSite(own), link }

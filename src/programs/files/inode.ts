@@ -10,8 +10,7 @@ const EMPTY_BUFFER = Buffer.alloc(0)
  * `writes`: no crash tears or reorders them. That models a database's commit.
  */
 export type ContentChange =
-  | FileWrite
-  | { readonly size: number; readonly writes?: readonly FileWrite[] }
+  FileWrite | { readonly size: number; readonly writes?: readonly FileWrite[] }
 
 /** A name in a directory and its inode, if it exists. */
 export interface Entry {

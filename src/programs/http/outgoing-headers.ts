@@ -5,8 +5,7 @@ import { memoize } from './header-fields.ts'
 
 export type HeaderValue = string | number | readonly string[]
 export type HeadersInput =
-  | Readonly<Record<string, HeaderValue>>
-  | readonly (string | readonly string[])[]
+  Readonly<Record<string, HeaderValue>> | readonly (string | readonly string[])[]
 
 interface Header {
   /** The name in lower case. */

@@ -17,14 +17,7 @@ type ChildField =
   | 'source'
   | 'value'
 type Flag =
-  | 'async'
-  | 'await'
-  | 'computed'
-  | 'delegate'
-  | 'generator'
-  | 'method'
-  | 'shorthand'
-  | 'static'
+  'async' | 'await' | 'computed' | 'delegate' | 'generator' | 'method' | 'shorthand' | 'static'
 
 /** An ESTree node, typed with the fields of all node types. `type` determines which are present. */
 export interface SyntaxNode

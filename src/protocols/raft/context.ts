@@ -11,12 +11,7 @@ import type { RaftServer } from './state.ts'
  * limit how long a membership change and log compaction wait for a silent server.
  */
 export type TimeoutName =
-  | 'election'
-  | 'heartbeat'
-  | 'checkQuorum'
-  | 'transfer'
-  | 'change'
-  | 'catchUp'
+  'election' | 'heartbeat' | 'checkQuorum' | 'transfer' | 'change' | 'catchUp'
 
 /** The context of a Raft server's handlers: its options, clock, timers and network. */
 export type Ctx = Context<Message, Settings, TimeoutName>

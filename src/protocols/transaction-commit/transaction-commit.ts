@@ -10,9 +10,7 @@ import * as is from '../../simulator/options/checks.ts'
  * 2006, §3).
  */
 export type TransactionCommitMessage =
-  | { readonly type: 'prepared' }
-  | { readonly type: 'commit' }
-  | { readonly type: 'abort' }
+  { readonly type: 'prepared' } | { readonly type: 'commit' } | { readonly type: 'abort' }
 
 /** A resource manager (§2, Figure 1). */
 export interface ResourceManager {

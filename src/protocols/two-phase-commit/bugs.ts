@@ -5,9 +5,7 @@ import { rules, type TwoPhaseCommitRules } from './rules.ts'
 
 /** The names of the planted bugs of two-phase commit. */
 export type TwoPhaseCommitBug =
-  | 'broadcasts-before-logging'
-  | 'votes-before-logging'
-  | 'aborts-when-uncertain'
+  'broadcasts-before-logging' | 'votes-before-logging' | 'aborts-when-uncertain'
 
 /**
  * Every planted bug by name, with the rules that it replaces. `write` appends a log record without

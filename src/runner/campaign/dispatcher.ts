@@ -148,7 +148,7 @@ export class Dispatcher {
     }
     signal.addEventListener('abort', abortAll)
     this.dispatchQueue = this.dispatchQueue.then(async () => {
-      for (let first = workItem.seeds.first; first <= last; ) {
+      for (let first = workItem.seeds.first; first <= last;) {
         await this.waitForFreeWorker()
         if (first > last) break
         const count = Math.min(taskSizes[kind], this.maxTaskSize(last - first + 1))

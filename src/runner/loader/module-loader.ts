@@ -86,7 +86,7 @@ export class ModuleLoader {
     try {
       if (process.versions.pnp !== undefined) await preloadEntryPoints(module.compiled.code)
       const body = this.start(module)
-      for (let step = await body?.next(); step?.done === false; ) {
+      for (let step = await body?.next(); step?.done === false;) {
         // Wrapped in an array, because a namespace that exports `then` would be treated as a
         // promise.
         const [namespace] = await (module.compiled.isModule
@@ -108,7 +108,7 @@ export class ModuleLoader {
       if (module.compiled.hasTopLevelAwait)
         throw new Error(`${path} has a top-level await, so require() cannot load it; use import.`)
       const body = this.start(module) as Generator<string, void, unknown> | undefined
-      for (let step = body?.next(); step?.done === false; )
+      for (let step = body?.next(); step?.done === false;)
         step = body!.next(
           module.compiled.isModule
             ? this.importSync(step.value, module)

@@ -158,7 +158,7 @@ function createBlockingStream(fd: number): Writable {
 const sleeper = new Int32Array(new SharedArrayBuffer(4))
 
 function writeBlocking(fd: number, bytes: Buffer): void {
-  for (let offset = 0, waitedMs = 0; offset < bytes.length; ) {
+  for (let offset = 0, waitedMs = 0; offset < bytes.length;) {
     try {
       offset += writeSync(fd, bytes, offset)
     } catch (error) {

@@ -213,7 +213,7 @@ interface ArrayRef {
 const MAX_READ_BYTES = 1 << 28
 
 function readAll(file: number, bytes: Uint8Array, position: number): void {
-  for (let offset = 0; offset < bytes.length; ) {
+  for (let offset = 0; offset < bytes.length;) {
     const read = readSync(
       file,
       bytes,

@@ -28,7 +28,7 @@ function describeNondeterminism(scenario: Scenario, options: SimulationOptions):
   const simulations = [1, 2].map(() => new Simulation(scenario, { ...options, record: true }))
   const [a, b] = simulations as [Simulation, Simulation]
   let index = 0
-  for (let running = true; running; ) {
+  for (let running = true; running;) {
     // Step both, even if one has finished.
     running = [a.step(), b.step()].includes(true)
     // A journal is a run's ordered log of events.

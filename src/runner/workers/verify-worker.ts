@@ -41,9 +41,7 @@ export interface VerifyTask extends ScenarioTask {
 
 /** A progress update, a request to start the shard workers (`'share'`), or a line to print. */
 export type VerifyMessage =
-  | VerifyProgress
-  | 'share'
-  | { readonly checkpointNotice: string; readonly hasBackup?: true }
+  VerifyProgress | 'share' | { readonly checkpointNotice: string; readonly hasBackup?: true }
 
 export interface VerifyResult {
   readonly verification: Verification

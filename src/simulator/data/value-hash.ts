@@ -226,7 +226,7 @@ function hashDeepTree(root: unknown, cache: HashCacheEntry): number {
       hash = mixWord(hash + typeTags.record, count)
     }
   }
-  for (const stack = [visit(root)]; stack.length > 0; ) {
+  for (const stack = [visit(root)]; stack.length > 0;) {
     const { done, value } = stack.at(-1)!.next()
     if (done) stack.pop()
     else stack.push(visit(value))

@@ -168,9 +168,7 @@ export interface Endpoints<Id extends string> {
 
 /** A failure domain: a named machine, rack or site. */
 export type Place =
-  | { readonly machine: string }
-  | { readonly rack: string }
-  | { readonly site: string }
+  { readonly machine: string } | { readonly rack: string } | { readonly site: string }
 
 /** A fault that affects all nodes of a machine, rack or site at once. */
 export interface Outage {

@@ -129,7 +129,7 @@ export class EventQueue {
     const level = (31 - Math.clz32((offset ^ this.cursor) | 1)) >> 3
     const bucketIndex = (level << digitBits) | ((offset >> (level << 3)) & digitMask)
     const bucket = firstBucketOffset + (bucketIndex << 1)
-    for (let current = bucket; current !== words[bucket + 1]; ) {
+    for (let current = bucket; current !== words[bucket + 1];) {
       current = words[current]!
       if (words[current + 1] === offset) return true
     }
@@ -199,7 +199,7 @@ export class EventQueue {
     const { words, overflowTimes, overflowEntries } = this
     const pending: { time: Micros; entry: number }[] = []
     for (let bucket = firstBucketOffset; bucket < firstEntryOffset; bucket += 2)
-      for (let current = bucket; current !== words[bucket + 1]; ) {
+      for (let current = bucket; current !== words[bucket + 1];) {
         current = words[current]!
         pending.push({ time: this.base + words[current + 1]!, entry: current })
       }

@@ -20,7 +20,7 @@ export const pageSize = 4_096
 export function drawSurvivingPages(writes: readonly FileWrite[], random: Random): FileWrite[] {
   const partsByPage = new Map<number, FileWrite[]>()
   for (const { offset, bytes } of writes)
-    for (let start = 0; start < bytes.length; ) {
+    for (let start = 0; start < bytes.length;) {
       const page = Math.floor((offset + start) / pageSize)
       const end = Math.min(bytes.length, (page + 1) * pageSize - offset)
       appendTo(partsByPage, page, { offset: offset + start, bytes: bytes.subarray(start, end) })

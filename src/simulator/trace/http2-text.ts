@@ -136,7 +136,7 @@ function listMessages(body: string, fields: readonly Field[]): string[] {
   if (type === 'application/proto') return [formatProtobuf(body) ?? body]
   if (type !== undefined && !hasEnvelopes(fields)) return [body]
   const messages: string[] = []
-  for (let rest = body; rest !== ''; ) {
+  for (let rest = body; rest !== '';) {
     const flags = rest.charCodeAt(0)
     const end = envelopeHeaderLength + readUnsigned(rest, 1, 4)
     if (!Object.values(envelopeFlags).includes(flags) || !(end <= rest.length))

@@ -102,7 +102,7 @@ function readStreamEvent(bytes: string): string | undefined {
 
 function joinChunks(body: string): string {
   let content = ''
-  for (let rest = body; ; ) {
+  for (let rest = body; ;) {
     const chunk = readChunkHeader(rest)
     if (typeof chunk === 'string' || chunk.size === 0) return content
     const end = chunk.start + chunk.size
@@ -118,7 +118,7 @@ function formatFrames(
   style?: 'bare',
 ): string | null {
   const frames: string[] = []
-  for (let rest = bytes; rest !== ''; ) {
+  for (let rest = bytes; rest !== '';) {
     const header = readFrameHeader(rest)
     if (!header?.isFinal || header.isExtended || header.length > rest.length) return null
     const payload = isPlainMessage(header) && quote(readPayload(rest, header))
@@ -136,7 +136,7 @@ function formatRedisValues(bytes: string, lengthMax: number): string | null {
   const formatWord = (word: string) =>
     hasBinaryBytes(word) ? describeBytes(word) : decodeUtf8(word).replace(/\s+/g, ' ').trim()
   const texts: string[] = []
-  for (let rest = bytes; rest !== ''; ) {
+  for (let rest = bytes; rest !== '';) {
     const value = readRedisValue(rest)
     if (typeof value === 'string') return null
     texts.push(value.words.map(formatWord).join(' ') || (rest.startsWith('*0') ? '[]' : 'null'))

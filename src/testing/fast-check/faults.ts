@@ -45,8 +45,7 @@ export interface FaultChoice<Id extends string = string> {
 
 /** The kinds of fault that can be generated. A `clog` holds messages back without dropping them. */
 export type FaultKind =
-  | NonNullable<ChaosOptions['include']>[number]
-  | NonNullable<ChaosOptions['exclude']>[number]
+  NonNullable<ChaosOptions['include']>[number] | NonNullable<ChaosOptions['exclude']>[number]
 
 /**
  * The selected fault kinds that are possible among `count` nodes.

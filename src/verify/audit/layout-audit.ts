@@ -102,7 +102,7 @@ export class LayoutAudit {
   private findLayoutDependentHandler(): string | null {
     const countLayouts = () =>
       this.local.locals.layouts.all.length + this.local.envelopes.layouts.all.length
-    for (let known = -1; known < countLayouts(); ) {
+    for (let known = -1; known < countLayouts();) {
       if (this.variants === 'layouts') this.logOrders.update()
       known = countLayouts()
       for (let transition = 0; transition < this.local.transitions.size; transition++) {

@@ -74,7 +74,7 @@ export class RoundScheduler {
   *audit(mayResume: boolean): Coordination<ShardAudit> {
     // No layouts of node states (`locals`) or messages (`envelopes`): it only carries the flag.
     const request: LayoutBatch = { locals: [], envelopes: [], needsOrders: mayResume }
-    for (let batches: readonly LayoutBatch[] = []; ; ) {
+    for (let batches: readonly LayoutBatch[] = []; ;) {
       const replies = yield* this.broadcast((shard) => ({
         audit: [request, ...batches.filter((_, other) => other !== shard)],
       }))

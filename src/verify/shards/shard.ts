@@ -313,7 +313,7 @@ export class Shard implements SuccessorVisitor {
     // The flags that the threads share; `null` with one thread.
     const { signals } = visited.table
     const isBatched = this.canBatch && this.unreachedLabels.length === 0
-    for (let remaining = Math.min(count, this.waiting); remaining > 0; ) {
+    for (let remaining = Math.min(count, this.waiting); remaining > 0;) {
       const countMax = isBatched ? Math.min(remaining, statesPerBatch) : 1
       this.isTableFull = !visited.makeRoom(countMax * system.getStepsMax())
       if (this.isTableFull) break

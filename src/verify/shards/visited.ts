@@ -172,7 +172,7 @@ export class VisitedSet {
     const { records, signals } = this.table
     const offset = recordLength * id + recordParentOffset
     const parentOffset = recordLength * parent
-    for (let stored = records[offset]!; stored !== parent - unusedParent; ) {
+    for (let stored = records[offset]!; stored !== parent - unusedParent;) {
       const storedOffset = recordLength * (stored + unusedParent)
       if (
         !isFingerprintLess(

@@ -274,7 +274,7 @@ export class TransitionSystem {
         throw new UsageError(
           `Expected at most ${formatCount(bootCombinationsMax)} combinations of the draws that the nodes make when they boot, as each is an initial state, got ${counts.join(' × ')}; draw from fewer values, or later.`,
         )
-      for (let outcomes: number[] | null = []; outcomes !== null; ) {
+      for (let outcomes: number[] | null = []; outcomes !== null;) {
         const choices = counts.map((count, node) => ({ index: outcomes![node] ?? 0, count }))
         this.boots = firsts.map((first, node) => first + choices[node]!.index)
         this.boot(sources, visitor)

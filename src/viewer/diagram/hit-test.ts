@@ -18,8 +18,7 @@ import {
  * (`flight`), or a group of messages drawn as one box (`fold`).
  */
 export type Hit =
-  | Exclude<MenuTarget, { readonly type: 'moment' }>
-  | { readonly type: 'fold'; readonly fold: Fold }
+  Exclude<MenuTarget, { readonly type: 'moment' }> | { readonly type: 'fold'; readonly fold: Fold }
 
 /** In pixels; larger on touch screens. */
 const hitRadius = globalThis.matchMedia?.('(pointer: coarse)').matches ? 18 : 9

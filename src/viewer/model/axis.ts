@@ -50,7 +50,7 @@ export class Axis {
       focused.size === 0 ? 1 : Math.min(0.3, (focused.size / own.length) * routineShare)
     const stepPositions: number[] = []
     let position = 0
-    for (let step = 0, otherStep = 0; step < own.length || otherStep < others.length; ) {
+    for (let step = 0, otherStep = 0; step < own.length || otherStep < others.length;) {
       const time = Math.min(own[step] ?? this.endTime, others[otherStep] ?? this.endTime)
       if (others[otherStep] === time) otherStep++
       if (own[step] === time) stepPositions[step++] = position

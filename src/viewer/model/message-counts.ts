@@ -30,7 +30,7 @@ export function countMessages({ flights, timeline }: ShownRun, bucketCount: numb
   let current = 0
   let bucket = 0
   for (const { at, delta } of deltas) {
-    for (const target = toBucket(at); bucket < target; ) inFlight[++bucket] = current
+    for (const target = toBucket(at); bucket < target;) inFlight[++bucket] = current
     current += delta
     inFlight[bucket] = Math.max(inFlight[bucket]!, current)
   }

@@ -14,7 +14,7 @@ import { plainRaft } from './scenarios.ts'
 /** Counts all guided runs that follow the seeds, if every run has 1,000 events. */
 function countRuns(scenario: Scenario, seeds: number, effort: SearchEffort = 'full'): number {
   if (!hasGuidedRuns(scenario)) return 0
-  for (let guidedRuns = 0; ; ) {
+  for (let guidedRuns = 0; ;) {
     const tally = {
       seeds,
       events: 1_000 * seeds,

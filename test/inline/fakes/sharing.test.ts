@@ -407,7 +407,7 @@ test.for<[string, (sim: Sim) => unknown]>([
       const tokens: Row[] = []
       const queue = sim.fake('queue', {
         async poll(token: Row) {
-          for (tokens.push(token); token.count === 0; ) await sleep(500)
+          for (tokens.push(token); token.count === 0;) await sleep(500)
         },
       })
       const token = new AsyncCounter()

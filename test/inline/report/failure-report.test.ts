@@ -19,7 +19,7 @@ const restarts = crashes({ every: ms(100), downFor: [ms(10), ms(50)], nodes: ['b
 /** Makes five payments, each until it is acknowledged, and expects five in the balance. */
 async function payFiveTimes(sim: Sim, pay: (id: number) => Promise<unknown>) {
   let balance: unknown
-  for (let id = 1; id <= 5; ) {
+  for (let id = 1; id <= 5;) {
     await sim.sleep(ms(40))
     try {
       balance = await pay(id)

@@ -177,7 +177,7 @@ const cases: Record<
   'a wait for the clock': {
     advice: 'await a timer',
     async body(isFollowed, sim, db) {
-      for (const start = Date.now(); Date.now() === start; ) if (isFollowed) await sim.sleep(ms(1))
+      for (const start = Date.now(); Date.now() === start;) if (isFollowed) await sim.sleep(ms(1))
       await db.put(1)
     },
   },

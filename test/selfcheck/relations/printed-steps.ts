@@ -48,7 +48,7 @@ function recordTransitions(simulation: Simulation): Map<number, Transition> {
     mapValues(simulation.states, (state) => Object.fromEntries(listLeaves(state)))
   const transitions = new Map<number, Transition>()
   let before = takeSnapshot()
-  for (let hasMore = true; hasMore; ) {
+  for (let hasMore = true; hasMore;) {
     const start = journal.length
     hasMore = simulation.step()
     const after = takeSnapshot()

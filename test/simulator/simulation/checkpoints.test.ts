@@ -35,7 +35,7 @@ const caller = defineProgram<{ value: number; connections: string[] }, Talk>('ca
     while (state.value < 100) {
       const connection = ctx.connect('server')
       state.connections.push(connection)
-      for (let answer: Talk | null = null; ; ) {
+      for (let answer: Talk | null = null; ;) {
         answer = yield* ctx.call(connection, { type: 'ask', value: state.value }, ms(500))
         if (answer?.type !== 'answer') break
         state.value = answer.value

@@ -135,7 +135,7 @@ function createTester(
  * shrinking may drop a trigger's faults, and without a `heal` even a correct store times out.
  */
 function* injectFaults(ctx: ScriptContext): ScriptWait<void> {
-  for (let next = 0; ; ) {
+  for (let next = 0; ;) {
     for (; next < ctx.outputs.length; next++) {
       const { value } = ctx.outputs[next]!
       if (value.type !== 'inject') continue

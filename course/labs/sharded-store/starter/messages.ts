@@ -20,8 +20,7 @@ export interface View {
 
 /** The directory sends `view`, and a server sends `ready` to the node `directory`. */
 export type MembershipMessage =
-  | ({ readonly type: 'view' } & View)
-  | { readonly type: 'ready'; readonly number: number }
+  ({ readonly type: 'view' } & View) | { readonly type: 'ready'; readonly number: number }
 
 /** `get`, `version` and `put`; and `got`, `versionRead`, `written` and `unavailable`. */
 export type ClientMessage = KeyValueRequest | KeyValueResponse

@@ -21,9 +21,7 @@ export interface LogSuffix {
 
 /** The messages among replicas, as Liskov & Cowling name them. */
 export type ViewstampedReplicationMessage =
-  | LogRequest
-  | LogResponse
-  | ({ readonly viewNumber: number } & MessageBody)
+  LogRequest | LogResponse | ({ readonly viewNumber: number } & MessageBody)
 
 type MessageBody =
   /** Assigns an operation its op-number in the view (§4.1). */

@@ -14,8 +14,7 @@ export interface StoredInput {
 
 /** The source of one input slot of a task: a worker, or an HDFS file or block. */
 export type Input =
-  | StoredInput
-  | { readonly slot: number; readonly path: string; readonly block?: number }
+  StoredInput | { readonly slot: number; readonly path: string; readonly block?: number }
 
 /** The framework-independent description of a task. */
 export interface BatchTask {

@@ -52,7 +52,7 @@ export function definePerItemProperty<State, Item>(
       const check = createChecker(nodes)
       let checkedCount = 0
       function checkNewItems(state: State, isFinalCheck: boolean): string | null {
-        for (const list = items.getItems(state); checkedCount < list.length; ) {
+        for (const list = items.getItems(state); checkedCount < list.length;) {
           const output = items.getOutputPath?.(list[checkedCount]!) ?? null
           if (output !== null && !isFinalCheck && readOutputParts(nodes, output).length === 0) break
           const violation = check(list[checkedCount++]!, state)

@@ -194,8 +194,7 @@ export const everyCassandraOperationReturns = (options: EventuallyOptions = {}):
   createOperationsReturnProperty(cassandraClient, options)
 
 type Step =
-  | ReadWrite
-  | readonly [f: 'cas', key: string, value: readonly [from: unknown, to: unknown]]
+  ReadWrite | readonly [f: 'cas', key: string, value: readonly [from: unknown, to: unknown]]
 
 /** Splits an operation into one step per statement. */
 function toSteps(input: CassandraInput): readonly Step[] {

@@ -77,13 +77,7 @@ export type HdfsRequest =
  * not be in the file.
  */
 export type HdfsRefusal =
-  | 'notFound'
-  | 'exists'
-  | 'leaseHeld'
-  | 'leaseLost'
-  | 'notOpen'
-  | 'blockMissing'
-  | 'pipelineFailed'
+  'notFound' | 'exists' | 'leaseHeld' | 'leaseLost' | 'notOpen' | 'blockMissing' | 'pipelineFailed'
 
 /** The response to a request. `from` lists the DataNode that served each block. */
 export type HdfsAnswer =

@@ -5,12 +5,7 @@ import { createUpstream, type Upstream } from './upstream.ts'
 
 /** Why a request was not served. */
 export type Refusal =
-  | 'error'
-  | 'overloaded'
-  | 'timed out'
-  | 'no server'
-  | 'breaker open'
-  | 'throttled'
+  'error' | 'overloaded' | 'timed out' | 'no server' | 'breaker open' | 'throttled'
 
 /** Messages between traffic sources, balancers, backends and autoscalers. */
 export type ServingMessage =

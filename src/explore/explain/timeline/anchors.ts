@@ -34,13 +34,7 @@ import type { Subject } from './subject.ts'
  * - `violation`: it is the violation, or the event that revealed it.
  */
 export type StepReason =
-  | 'cause'
-  | 'fault'
-  | 'operation'
-  | 'property'
-  | 'stuck'
-  | 'value'
-  | 'violation'
+  'cause' | 'fault' | 'operation' | 'property' | 'stuck' | 'value' | 'violation'
 
 /** What is known about a failure before its steps are chosen. */
 export interface Findings {

@@ -54,7 +54,7 @@ export class Updates {
     const servers = this.cluster.select(to)
     if (servers.length === 0) return
     let index = Math.max(0, servers.indexOf(this.findLatestWriter()))
-    for (let left = count, failures = 0; left > 0 && failures < servers.length + extraAttempts; ) {
+    for (let left = count, failures = 0; left > 0 && failures < servers.length + extraAttempts;) {
       const server = servers[index % servers.length]!
       // A refused write leaves its outcome open, which would excuse a later loss of its key.
       const isProbe = server !== this.findLatestWriter()

@@ -7,9 +7,7 @@ import { RingPlacement } from './ring.ts'
 
 /** The planted (deliberate) bugs of key placement, which the properties must detect. */
 export type PlacementBug =
-  | 'replicas-share-a-physical-node'
-  | 'ring-depends-on-join-order'
-  | 'hash-modulo-n'
+  'replicas-share-a-physical-node' | 'ring-depends-on-join-order' | 'hash-modulo-n'
 
 /** A planted placement bug. */
 export interface PlacementMutant extends PlantedBug {

@@ -48,7 +48,7 @@ export function transfers(
   const result: Transfer[] = []
   let index = 0
   for (const { from, to, nodes } of after.ranges(replicas)) {
-    for (let start = from; start < to; ) {
+    for (let start = from; start < to;) {
       while (old[index]!.to <= start) index++
       const end = Math.min(old[index]!.to, to)
       const previous = old[index]!.nodes

@@ -140,7 +140,7 @@ function* callUntilDone(state: RaftAdministrator, ctx: Ctx, request: Administrat
   const isRestartedByRetry = request.type === 'transferLeadership' || request.sequence === undefined
   const period = isRestartedByRetry ? servers.length : undefined
   const rotation = {}
-  for (let timeouts = 0; ; ) {
+  for (let timeouts = 0; ;) {
     const wait = getGrowingTimeout(timeouts, timeout, period)
     const response = yield* ctx.call(state.favourite, request, wait)
     if (response === null) timeouts++

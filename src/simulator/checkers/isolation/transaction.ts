@@ -7,12 +7,7 @@ import type { History, Operation } from '../history.ts'
 
 /** A key or value in a transaction. Two are equal if their JSON is. */
 export type Json =
-  | null
-  | boolean
-  | number
-  | string
-  | readonly Json[]
-  | { readonly [name: string]: Json }
+  null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json }
 
 /**
  * A micro-operation that appends `value` to the list at `key`, or reads that list. A read has
@@ -27,8 +22,7 @@ export type ListAppend =
  * also in the output if the register was never written.
  */
 export type ReadWrite =
-  | readonly [f: 'w', key: Json, value: Json]
-  | readonly [f: 'r', key: Json, value: Json]
+  readonly [f: 'w', key: Json, value: Json] | readonly [f: 'r', key: Json, value: Json]
 
 /**
  * The `input` of a transaction, in Jepsen's format. The `output` is the same list of

@@ -63,7 +63,7 @@ export function minimize<State, Input, Output>(
     model,
   )
   for (let size = unweakened.length >>> 1; size > 0; size = size === 1 ? 0 : (size + 1) >>> 1) {
-    for (let from = 0; from < unweakened.length; ) {
+    for (let from = 0; from < unweakened.length;) {
       const candidate = [...unweakened.slice(0, from), ...unweakened.slice(from + size)]
       if (fails(candidate)) unweakened = candidate
       else from += size

@@ -97,7 +97,7 @@ function findEffectiveOperations(
   let unwritten = -1
   for (let i = 0; i < operations.length; i++) {
     if ((kinds[i]! & OPTIONAL) !== 0) continue
-    for (let operation = i; happened[operation] === 0; ) {
+    for (let operation = i; happened[operation] === 0;) {
       happened[operation] = 1
       const value = read[operation]!
       if (value < 0) break

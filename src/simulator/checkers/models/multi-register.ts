@@ -11,8 +11,7 @@ import { checkUnconditionalOutput } from './outputs.ts'
 
 /** Reads or writes one register. A read has the value `null` in the input. */
 type MultiRegisterMicroOperation =
-  | readonly [f: 'r', key: Key, value: unknown]
-  | readonly [f: 'w', key: Key, value: unknown]
+  readonly [f: 'r', key: Key, value: unknown] | readonly [f: 'w', key: Key, value: unknown]
 
 /**
  * A transaction on several registers, as in Jepsen. Its micro-operations run in order, atomically.

@@ -34,7 +34,7 @@ export function readContents(object: object): Contents {
   if (kind === 'binary') {
     const elements = binaryElements(object as Binary)
     let checksum = 1
-    for (let index = Math.min(elements.length, elementsMax); index-- > copiedElementsMax; )
+    for (let index = Math.min(elements.length, elementsMax); index-- > copiedElementsMax;)
       checksum = mix(checksum + Number(elements[index]))
     return Array.prototype.slice.call(elements, 0, copiedElementsMax).concat(checksum)
   }

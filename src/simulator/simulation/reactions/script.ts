@@ -81,8 +81,7 @@ export interface ScriptSource {
 
 /** The output with which a script reports its result. */
 export type ScriptResult =
-  | { readonly type: 'passed' }
-  | { readonly type: 'failed'; readonly reason: string }
+  { readonly type: 'passed' } | { readonly type: 'failed'; readonly reason: string }
 
 /** The source label (`part`) of that output, which otherwise names a nested protocol. */
 export const scriptPart = '(script)'

@@ -46,11 +46,7 @@ export type StatesOfNodes<N extends Nodes> = {
 
 /** A source of faults: scheduled, conditional, generated from the seed, or chosen during the run. */
 export type FaultSource<Id extends string = string, S = States> =
-  | TimedFault<Id>
-  | ConditionalFault<Id, S>
-  | FaultGenerator
-  | FaultTrigger
-  | ScriptSource
+  TimedFault<Id> | ConditionalFault<Id, S> | FaultGenerator | FaultTrigger | ScriptSource
 
 /** The argument of {@link scenario}. */
 export interface ScenarioParts<N extends Nodes> {

@@ -126,7 +126,7 @@ function readPing(side: Side, isAck: boolean, length: number): Frame {
 
 /** Whether the bytes have a frame of a stream, or end too early to tell. */
 function hasFrameOf(streamId: number, bytes: string): boolean {
-  for (let rest = bytes; rest !== ''; ) {
+  for (let rest = bytes; rest !== '';) {
     const frame = readFrame(rest)
     if (frame === null) return true
     if (frame.streamId === streamId && frame.type !== frameTypes.windowUpdate) return true

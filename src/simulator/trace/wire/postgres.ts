@@ -26,7 +26,7 @@ export function measureStartup(bytes: string): number {
 
 /** Yields the complete messages with which the bytes start. */
 export function* listMessages(bytes: string): Generator<Message> {
-  for (let start = 0; ; ) {
+  for (let start = 0; ;) {
     const end = start + measureMessage(bytes, start)
     if (end > bytes.length) return
     yield { type: bytes[start]!, body: bytes.slice(start + headerLength, end), end }

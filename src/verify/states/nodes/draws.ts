@@ -155,7 +155,7 @@ function toWord(index: number, count: number): number {
 function decodePermutation(code: number, length: number): number[] {
   const remaining = Array.from({ length }, (_, index) => index)
   const order: number[] = []
-  for (let rest = code; remaining.length > 0; ) {
+  for (let rest = code; remaining.length > 0;) {
     const radix = remaining.length
     order.push(...remaining.splice(rest % radix, 1))
     rest = Math.floor(rest / radix)

@@ -26,8 +26,7 @@ type ClientHistories = readonly (readonly Entry[])[]
  * searches store this form.
  */
 type HistoryState =
-  | ClientHistories
-  | { readonly clients: ClientHistories; readonly monitors: MonitorState }
+  ClientHistories | { readonly clients: ClientHistories; readonly monitors: MonitorState }
 
 /**
  * Interns client histories. Event orders with the same real-time precedence between operations are

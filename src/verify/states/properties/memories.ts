@@ -139,7 +139,7 @@ export class PropertyMemory implements CallLog {
   /** Whether every observation has the same result in every layout of its memory that can occur. */
   agreesOnLayouts(): boolean {
     const { log, layouts } = this
-    for (let layoutCount = -1; layoutCount < layouts.all.length; ) {
+    for (let layoutCount = -1; layoutCount < layouts.all.length;) {
       layoutCount = layouts.all.length
       for (let offset = 0; offset < log.length; offset += 2 + log.items[offset + 1]!)
         if (!this.isLayoutIndependentAt(offset)) return false

@@ -112,7 +112,7 @@ export class Labels {
   /** Writes text at the leftmost free position between `from` and `to`. Returns whether it fit. */
   write(text: string, from: number, to: number, y: number, style: LabelStyle = {}): boolean {
     const width = measureText(text, style)
-    for (let left = Math.max(2, from); left + width <= to; ) {
+    for (let left = Math.max(2, from); left + width <= to;) {
       const box = getTextBox(left, y, width)
       const other = this.occupied.find((each) => overlaps(each, box))
       if (other === undefined) return this.writeAt(text, left, y, style)

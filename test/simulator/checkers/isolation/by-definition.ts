@@ -7,11 +7,7 @@ import type {
 
 /** The cycles that a level forbids, and the order added to the data dependencies. */
 export type Cycles =
-  | 'none by ww'
-  | 'none by ww and wr'
-  | 'none with one rw'
-  | 'none without adjacent rw'
-  | 'none'
+  'none by ww' | 'none by ww and wr' | 'none with one rw' | 'none without adjacent rw' | 'none'
 export type Ordering = 'data' | 'sessions' | 'real time'
 
 type Relation = readonly (readonly boolean[])[]

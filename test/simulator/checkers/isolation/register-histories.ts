@@ -51,7 +51,7 @@ export function generateRegisterHistory(seed: number, size: Size): Operation[] {
   const history: { -readonly [Field in keyof Operation]: Operation[Field] }[] = []
   const inFlight = new Map<string, (typeof history)[number]>()
   let position = 0
-  for (let left = plans.length; left > 0 || inFlight.size > 0; ) {
+  for (let left = plans.length; left > 0 || inFlight.size > 0;) {
     const process = `p${upTo(size.processes)}`
     const operation = inFlight.get(process)
     if (operation !== undefined) {

@@ -313,7 +313,7 @@ describe('a run with long persistent collections', () => {
         logs,
         *run(state, ctx) {
           const { list, held } = state
-          for (let last = null; ; ) {
+          for (let last = null; ;) {
             yield* ctx.sleep([us(1), ms(4)])
             const choice = ctx.random.int(0, 9)
             if (choice < 3) {

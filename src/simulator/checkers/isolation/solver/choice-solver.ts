@@ -94,7 +94,7 @@ export class ChoiceSolver {
       chargedWork = work
       return budget.left <= 0
     }
-    for (let forcedCount = 1; forcedCount > 0; ) {
+    for (let forcedCount = 1; forcedCount > 0;) {
       const refinement = checkOrder()
       if (refinement === null) return POSSIBLE
       let conflict = this.refine(refinement)
@@ -109,7 +109,7 @@ export class ChoiceSolver {
       if (conflict !== null) return this.explainConflict(conflict)
       if (isBudgetSpent()) return UNKNOWN
     }
-    for (let conflict = this.propagate(); ; ) {
+    for (let conflict = this.propagate(); ;) {
       if (conflict !== null) {
         if (!this.learnFrom(conflict)) return this.explainConflict(conflict)
         if (isBudgetSpent()) return UNKNOWN

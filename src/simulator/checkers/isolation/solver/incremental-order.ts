@@ -189,7 +189,7 @@ export class IncrementalOrder {
   private tracePath(start: number, end: number): ClosedCycle {
     const reasons: number[] = []
     const vertices = [end]
-    for (let vertex = end; vertex !== start; ) {
+    for (let vertex = end; vertex !== start;) {
       const edge = this.parentEdge[vertex]!
       reasons.push(this.reason[edge]!)
       vertex = this.from[edge]!
