@@ -93,8 +93,6 @@ const withSources = (mode: string) => ({
     // Files share their process: to load the engine anew for each takes as long as all the rest.
     // test/tidy/ sees to it that no file leaves anything behind there.
     isolate: false,
-    // What has been transformed once is read from the disk by the next run.
-    experimental: { fsModuleCache: true },
     // One for each core: most tests wait for processes that they have started.
     maxWorkers: '100%',
     // A machine may be slow, and no test is about time.

@@ -1,13 +1,5 @@
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
-import nativePaths, {
-  basename,
-  dirname,
-  join,
-  type PlatformPath,
-  relative,
-  resolve,
-  sep,
-} from 'node:path'
+import nativePaths, { basename, dirname, join, relative, resolve, sep } from 'node:path'
 
 const SCENARIO_FOLDER = 'scenarios'
 const CORPUS_FOLDER = 'corpus'
@@ -55,14 +47,18 @@ export function getScenarioName(path: string): string {
 export function getNameWithin(
   folder: string,
   path: string,
-  paths: PlatformPath = nativePaths,
+  paths: typeof nativePaths = nativePaths,
 ): string | null {
   const name = getRelativeName(folder, path, paths)
   // Between two Windows drives, `relative` returns an absolute path.
   return name.startsWith('../') || paths.isAbsolute(name) ? null : name
 }
 
-function getRelativeName(folder: string, path: string, paths: PlatformPath = nativePaths): string {
+function getRelativeName(
+  folder: string,
+  path: string,
+  paths: typeof nativePaths = nativePaths,
+): string {
   const segments = paths.relative(folder, paths.resolve(path)).split(paths.sep)
   return segments.join('/').replace(/\.m?[jt]s$/, '')
 }

@@ -159,7 +159,7 @@ describe('the option jobs', { tags: ['slow', 'posix'] }, () => {
       ['SIGKILL', 'it ended with SIGKILL'],
       ['SIGSTOP', 'it did not respond'],
       ['hook > that fails', 'the port is taken'],
-      ['hook > that simulates', 'simulated() is also called outside the test'],
+      ['hook that > simulates', 'simulated() is also called outside the test'],
       ['unstable title', 'the file declared other tests'],
     ])('says why it lost a job: %s', (title, reason) => {
       expect(outcome.err).toContain(`'${title}' goes on without a further process: ${reason}`)

@@ -146,7 +146,7 @@ export function importKey(
 
 function parseKey(format: string, data: unknown, { name, namedCurve }: Algorithm): node.KeyObject {
   if (format === 'jwk') {
-    const key = data as node.JsonWebKey
+    const key = data as node.webcrypto.JsonWebKey
     if (key.kty === 'oct') return node.createSecretKey(key.k!, 'base64url')
     return (key.d === undefined ? node.createPublicKey : node.createPrivateKey)({ key, format })
   }

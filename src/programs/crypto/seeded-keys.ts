@@ -151,8 +151,8 @@ export function generatePrivateKey(type: string, parameters: KeyParameters): nod
 }
 
 interface KeyPairOptions extends KeyParameters {
-  readonly publicKeyEncoding?: node.KeyExportOptions<'pem'>
-  readonly privateKeyEncoding?: node.KeyExportOptions<'pem'>
+  readonly publicKeyEncoding?: node.PublicKeyExportOptions
+  readonly privateKeyEncoding?: node.PrivateKeyExportOptions
 }
 
 export function generateKeyPairSync(type: string, options: KeyPairOptions = {}): object {

@@ -1,3 +1,4 @@
+import type { EventEmitter } from 'node:events'
 import { STATUS_CODES } from 'node:http'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { addListeners } from '../builtins/listeners.ts'
@@ -126,7 +127,12 @@ function serveConnection(
     close: abort,
     timeout: () => {
       const targets = [request?.complete === false ? request : null, responses[0], server]
-      if (!targets.map((target) => target?.emit('timeout', socket)).includes(true)) socket.destroy()
+      if (
+        !targets
+          .map((target?: EventEmitter | null) => target?.emit('timeout', socket))
+          .includes(true)
+      )
+        socket.destroy()
     },
   })
   socket._parse = read

@@ -1,3 +1,4 @@
+import type { EventEmitter } from 'node:events'
 import type { Duplex, Stream } from 'node:stream'
 import { token } from '../http/header-fields.ts'
 import type { Done } from '../sockets/socket.ts'
@@ -167,7 +168,8 @@ export function defineResponse(host: Http2Host): ResponseClass {
       }
       if (chunk !== undefined && chunk !== null) this.write(chunk, encoding)
       this.writableEnded = true
-      if (done) (this.stream.writableEnded ? this : this.stream).once('finish', done)
+      const finisher: EventEmitter = this.stream.writableEnded ? this : this.stream
+      if (done) finisher.once('finish', done)
       this.flushHeaders()
       this.stream.end()
       return this

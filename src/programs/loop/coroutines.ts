@@ -230,9 +230,8 @@ function wrap(
   name = body.name,
   lexicalThis?: () => unknown,
 ): unknown {
-  const start: (...parameters: Required<Parameters<typeof spawn>>) => unknown = isGenerator
-    ? this.generate
-    : this.spawn
+  const start: (body: Body, receiver: unknown, args: unknown[], name: string) => unknown =
+    isGenerator ? this.generate : this.spawn
   const asyncFunction = {
     [name](this: unknown, ...args: unknown[]) {
       return start(body, lexicalThis === undefined ? this : lexicalThis(), args, name)

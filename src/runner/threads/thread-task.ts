@@ -148,7 +148,8 @@ async function send<Task, Progress, Result>(
   try {
     const reply = await pool.run({ ...request, vitals, port: port2 } satisfies Request<Task>, {
       filename: resolveWorkerModule(module),
-      transferList: [port2, ...transfer],
+      // tinypool infers this type from the wrong overload of `postMessage`. It takes an array.
+      transferList: [port2, ...transfer] as never,
       signal: watchdog.signal,
     })
     // The reply can overtake progress messages, which use a different port.

@@ -1,11 +1,17 @@
-// Hides the differences between fast-check 4 and 5. The types are those of version 4.
+// Hides the differences between fast-check 4 and 5. The types are those of version 5.
 
 import * as fc from 'fast-check'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 
+/** The functions that version 5 has removed. */
+const version4 = fc as {
+  stream?<Value>(values: Generator<Value>): IteratorObject<Value>
+  check?<Values>(property: unknown, parameters: fc.Parameters<Values>): fc.RunDetails<Values>
+}
+
 /** Returns what `Arbitrary.shrink` must: a `Stream` in version 4, and a native iterator in 5. */
-export function toStream<Value>(values: Generator<Value>): fc.Stream<Value> {
-  return 'stream' in fc ? fc.stream(values) : (values as unknown as fc.Stream<Value>)
+export function toStream<Value>(values: Generator<Value>): IteratorObject<Value> {
+  return version4.stream?.(values) ?? values
 }
 
 /** Call it from a predicate, to end the property with what it has found so far. */
@@ -27,7 +33,7 @@ export function checkSynchronously<Value>(
   const property = fc.property(arbitrary, (value) =>
     hasReturned ? interruptProperty() : predicate(value),
   )
-  if (Reflect.has(fc, 'check')) return fc.check(property, parameters)
+  if (version4.check !== undefined) return version4.check(property, parameters)
 
   let results: fc.RunDetails<[Value]> | undefined
   const collectResults = () => ({

@@ -58,7 +58,7 @@ class ListArbitrary<Item> extends fc.Arbitrary<Item[]> {
     return Array.isArray(value) && this.rules.accepts(value)
   }
 
-  override shrink(list: Item[]): fc.Stream<fc.Value<Item[]>> {
+  override shrink(list: Item[]): IteratorObject<fc.Value<Item[]>> {
     return toStream(this.candidates(list))
       .filter(this.rules.accepts)
       .map((value) => new fc.Value(value, undefined))
@@ -101,7 +101,7 @@ class OperationsArbitrary extends fc.Arbitrary<Operations> {
     return this.source.canShrinkWithoutContext(value)
   }
 
-  override shrink(list: Operations, context: unknown): fc.Stream<fc.Value<Operations>> {
+  override shrink(list: Operations, context: unknown): IteratorObject<fc.Value<Operations>> {
     return this.source.shrink(list, context).map((sample) => this.attach(sample))
   }
 

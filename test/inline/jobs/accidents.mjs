@@ -46,9 +46,9 @@ describe('hook', () => {
   test('that fails', runUntilLoss)
 })
 
-describe('hook', () => {
+describe('hook that', () => {
   beforeAll(() => simulated({ seeds: 1 }, () => {}))
-  test('that simulates', runUntilLoss)
+  test('simulates', runUntilLoss)
 })
 
 test(isJob ? 'unstable' : 'unstable title', () => {

@@ -32,6 +32,7 @@ async function storeKeys(sim, acceptedFaults) {
   console.assert(keys.length < 10)
 }
 
+// biome-ignore lint/suspicious/noIdenticalTestTitle: a job must tell two tests of one name apart
 test('service', () => {
   log('another test')
   expect('kept').toMatchSnapshot()

@@ -109,7 +109,7 @@ export function clampReplicaCount(replicas: number, available: number): number {
       `Expected the number of replicas to be an integer of at least 1, got ${replicas}.`,
     )
   }
-  return replicas < available ? replicas : available
+  return Math.min(replicas, available)
 }
 
 export function listMemberIds(membership: Membership): readonly string[] {

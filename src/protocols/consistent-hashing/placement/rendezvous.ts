@@ -55,7 +55,7 @@ export class RendezvousPlacement implements Placement {
     for (let index = 0; index < this.nodes.length; index++) {
       mix64(mixed.copy(hash).xor(this.#nodeHashes[index]!))
       const score = -this.members[index]!.weight / ln(toUnitInterval(mixed))
-      let rank = replicaNodes.length < count ? replicaNodes.length : count
+      let rank = Math.min(replicaNodes.length, count)
       for (; rank > 0 && scores[rank - 1]! < score; rank--) {
         if (rank < count) {
           scores[rank] = scores[rank - 1]!

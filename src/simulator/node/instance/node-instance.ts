@@ -325,7 +325,7 @@ export class NodeInstance implements RunningNode {
    */
   occupy(time: Micros): void {
     const { now } = this.environment
-    this.busyUntil = (this.busyUntil > now ? this.busyUntil : now) + time
+    this.busyUntil = Math.max(this.busyUntil, now) + time
     if (time > 0) this.setStatus(statusBits.mayBeBusy, true)
   }
 

@@ -177,7 +177,7 @@ export class FaultCoverageTracker {
             kind,
             name,
             inFlightAtCrash.get(name) ?? 0,
-            sentCount < crashes ? sentCount : crashes,
+            Math.min(sentCount, crashes),
           )
       if (this.takesTimeToPersist && persistsAnything(instances, kind))
         add('write lost', kind, '', lostWrites, crashes)
