@@ -5,7 +5,7 @@
  * `LIGHTCONE_PROTOCOLS=100000 LIGHTCONE_TEST_SEED=7 npx vitest run test/modes.test.ts`
  */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { cases } from './cases.ts'
 import { protocols } from './modes/protocol.ts'
@@ -18,9 +18,9 @@ const numRuns = Number(process.env.LIGHTCONE_PROTOCOLS ?? cases(1_500, 100))
 it('a random protocol behaves the same in every simulation and model-checking mode', {
   tags: 'slow',
   timeout: 0,
-}, () => {
+}, async () => {
   const outcomes: Record<string, number> = {}
-  fc.assert(
+  await fc.assert(
     fc.property(protocols(), (protocol) => {
       const plain = observe(protocol)
       for (const [name, check] of Object.entries(runChecks))

@@ -1,7 +1,7 @@
 // vitest evaluates this file before each test file, but its imports only once in each process.
 
 import '../config/source-positions.ts'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { redirectUserConsole } from '../src/runner/loader/user-console.ts'
 import { setPrinter } from '../src/simulator/simulation/simulated-console.ts'
 import { cases } from './cases.ts'

@@ -2,7 +2,7 @@
 // Requests, replies and timers are scheduled tasks, and up to two calls fail if the program allows
 // that. It replaces globals, and so has its own process.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { readCpuSeconds, requirePlantedBug } from './measure.mjs'
 import { programs } from './programs.mjs'
 

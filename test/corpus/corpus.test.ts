@@ -10,7 +10,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import {
   corpusPath,
@@ -119,8 +119,8 @@ describe('the corpus', () => {
     expect(readCorpus(folder).saved).toEqual([])
   })
 
-  it('never saves outside of its folder', () => {
-    fc.assert(
+  it('never saves outside of its folder', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.constantFrom('..', '.', '', 'raft', '...'), { minLength: 1 }),
         fc.string(),

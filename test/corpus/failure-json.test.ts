@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { formatFailureJson } from '../../src/corpus/failure-json.ts'
 import {
@@ -63,8 +63,8 @@ describe('formatFailureJson', () => {
     `)
   })
 
-  it('round-trips any operations', () => {
-    fc.assert(
+  it('round-trips any operations', async () => {
+    await fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.array(fc.jsonValue())), (operations) => {
         const record = { ...failure, plan: { ...failure.plan, operations } }
         const { plan } = parseFailure(formatFailureJson(record), 'the file')

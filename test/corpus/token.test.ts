@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { encodeToken, isToken, parseToken } from '../../src/corpus/token.ts'
 import { type FailureRecord, failureFormat } from '../../src/explore/replay/failure-record.ts'
@@ -28,8 +28,8 @@ describe('a token', () => {
     expect(parseToken(token)).toEqual(failure)
   })
 
-  it('round-trips any text', () => {
-    fc.assert(
+  it('round-trips any text', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme', minLength: 1 }), (seed) => {
         const record = { ...failure, plan: { ...failure.plan, seed } }
         expect(parseToken(encodeToken(record))).toEqual(record)

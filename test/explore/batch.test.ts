@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   always,
   at,
@@ -71,10 +71,10 @@ function mergeAll(batchList: readonly Batch[]): Batch {
 
 const combined = mergeAll(batches)
 
-it('merges to the same result however its seeds are divided and ordered', () => {
+it('merges to the same result however its seeds are divided and ordered', async () => {
   const shuffled = fc.shuffledSubarray(batches, { minLength: batches.length })
   const cut = fc.nat(batches.length)
-  fc.assert(
+  await fc.assert(
     fc.property(shuffled, cut, (order, at) => {
       const batchList = mergeBatches(mergeAll(order.slice(0, at)), mergeAll(order.slice(at)))
       expect(JSON.stringify(batchList)).toBe(JSON.stringify(combined))

@@ -1,5 +1,5 @@
 /** Builds scenarios from the catalogue in `mistakes.ts`, for each kind of node. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   alwaysStep,
   cluster,

@@ -1,7 +1,7 @@
 // Wherever a run that serializes every value fails, no mode may pass.
 
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Simulation, simulate, UsageError } from 'lightcone'
 import { describe, expect, test } from 'vitest'
 import { verify } from '../../src/verify/verify.ts'

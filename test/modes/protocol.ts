@@ -5,7 +5,7 @@
  * Each protocol first draws a few containers and values, and its instructions use only those, as
  * in swarm testing. Otherwise two instructions would rarely meet in one field.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 /** The values that handlers store and send, by name. */
 export const values = {

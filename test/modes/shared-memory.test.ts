@@ -1,6 +1,6 @@
 // Every front end refuses nodes that share memory, also on paths that few runs take.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   always,
   cluster,
@@ -84,7 +84,7 @@ it('a campaign checks the first run that sends a rare message', () => {
   expect(() => run(63)).toThrow(refusal)
 })
 
-it('a campaign in parts repeats the same runs as a whole one', () => {
+it('a campaign in parts repeats the same runs as a whole one', async () => {
   const model = createScenario()
   const select = (runs) => {
     const whole = new CheckedRuns(model)
@@ -94,7 +94,7 @@ it('a campaign in parts repeats the same runs as a whole one', () => {
     isChecked: fc.boolean(),
     paths: fc.subarray([...'abcdef'], { maxLength: 2 }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(run)), (parts) => {
       const visits = parts.flatMap((runs) => {
         const part = new CheckedRuns(model, 1)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   at,
@@ -20,8 +20,8 @@ const version = fc.record({
 })
 
 describe('versions', () => {
-  it('are in a total order: by counter, then by writer', () => {
-    fc.assert(
+  it('are in a total order: by counter, then by writer', async () => {
+    await fc.assert(
       fc.property(version, version, version, (a, b, c) => {
         expect(Math.sign(compareVersions(a, b))).toBe(0 - Math.sign(compareVersions(b, a)))
         expect(compareVersions(a, b) === 0).toBe(a.counter === b.counter && a.writer === b.writer)
@@ -32,8 +32,8 @@ describe('versions', () => {
     )
   })
 
-  it('of an unwritten key are older than all others', () => {
-    fc.assert(fc.property(version, (some) => compareVersions(neverWritten, some) < 0))
+  it('of an unwritten key are older than all others', async () => {
+    await fc.assert(fc.property(version, (some) => compareVersions(neverWritten, some) < 0))
   })
 })
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { applyOnce, type LoggedCommand, newReplica } from '../../src/problems/sessions.ts'
 import type { StateMachine } from '../../src/problems/state-machine.ts'
@@ -82,7 +82,7 @@ describe('sessions (Ongaro 2014, §6.3)', () => {
     ])
   })
 
-  it('keep all replicas of one log identical, and apply each command at most once', () => {
+  it('keep all replicas of one log identical, and apply each command at most once', async () => {
     const entry = fc.oneof(
       { weight: 1, arbitrary: fc.constant(register) },
       {
@@ -92,7 +92,7 @@ describe('sessions (Ongaro 2014, §6.3)', () => {
           .map(([session, sequence]) => add(`s${session}`, sequence, 10 ** sequence)),
       },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(entry, { maxLength: 40, size: 'max' }),
         fc.integer({ min: 1, max: 4 }),

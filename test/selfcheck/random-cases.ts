@@ -1,7 +1,7 @@
 // Turns a seed into one case of a family, and shrinks a case that raises an alarm.
 
 import { inspect } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Random } from 'lightcone'
 import type { Alarm } from './relations/alarm.ts'
 

@@ -1,6 +1,6 @@
 // The family of scenarios: its random cases, and the checks of one case.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type ProtocolName, protocols } from './generator/protocols.ts'
 import { featureNames, features, type Specification } from './generator/specification.ts'
 import { type Alarm, type Alarms, catchErrors } from './relations/alarm.ts'

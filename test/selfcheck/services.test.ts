@@ -1,6 +1,6 @@
 // Relations 1, 2, 4, 5 and 6 for inline tests with HTTP calls and fakes.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Plan } from 'lightcone'
 import { type SimulatedOptions, simulated } from 'lightcone/inline'
 import { expect, test } from 'vitest'

@@ -1,6 +1,6 @@
 // Relation 8: corrected async code passes the shortened plan of a failed `sim.always`, and its slice.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { lateMessages, ms, type Plan, partitions } from 'lightcone'
 import { type Sim, simulated } from 'lightcone/inline'
 import { expect, test } from 'vitest'

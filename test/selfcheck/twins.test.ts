@@ -1,7 +1,7 @@
 // Relation 7: a failure that was found, shrunk and saved on a program with a bug does not fail its
 // corrected twin. These twins tolerate exactly the declared faults, and nothing beyond them.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   chaos,
   degradations,

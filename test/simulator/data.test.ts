@@ -1,5 +1,5 @@
 import { inspect } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { clone, cloneGraph } from '../../src/simulator/data/clone.ts'
 import { equal, identical } from '../../src/simulator/data/equal.ts'
@@ -23,15 +23,15 @@ const describeFully = (value: unknown) =>
     .replace(/\s/g, '')
 
 describe('equal', () => {
-  it('ignores the order of keys, entries and members', () => {
-    fc.assert(
+  it('ignores the order of keys, entries and members', async () => {
+    await fc.assert(
       fc.property(data, (value) => equal(value, reverse(value))),
       manyRuns,
     )
   })
 
-  it('is symmetric, and holds exactly if the fingerprints are the same', () => {
-    fc.assert(
+  it('is symmetric, and holds exactly if the fingerprints are the same', async () => {
+    await fc.assert(
       fc.property(data, data, (a, b) => {
         expect(equal(a, b)).toBe(equal(b, a))
         expect(fingerprint(a) === fingerprint(b)).toBe(equal(a, b))
@@ -41,8 +41,8 @@ describe('equal', () => {
     )
   })
 
-  it('follows from equal state fingerprints, which follow from being identical', () => {
-    fc.assert(
+  it('follows from equal state fingerprints, which follow from being identical', async () => {
+    await fc.assert(
       fc.property(data, data, fc.boolean(), (a, other, isReversed) => {
         const b = isReversed ? reverse(a) : other
         const isSameState = stateFingerprint(a, where) === stateFingerprint(b, where)
@@ -56,8 +56,8 @@ describe('equal', () => {
 })
 
 describe('a clone', () => {
-  it('is identical to the original, shares no object with it, and has as many objects', () => {
-    fc.assert(
+  it('is identical to the original, shares no object with it, and has as many objects', async () => {
+    await fc.assert(
       fc.property(anyValue, fc.boolean(), (value, isFrozen) => {
         if (isFrozen) deepFreeze(value)
         const copy = clone(value)
@@ -76,8 +76,8 @@ describe('a clone', () => {
 
   it('that shares with an earlier one is identical to the original, and leaves the earlier intact', {
     tags: 'slow',
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(anyValue, anyValue, anyValue, (common, first, second) => {
         const before = cloneGraph({ common, value: first }).copy
         const after = cloneGraph({ common, value: second }, undefined, before).copy
@@ -90,8 +90,8 @@ describe('a clone', () => {
 })
 
 describe('serialized text', () => {
-  it('round-trips to an equal value with the same order', () => {
-    fc.assert(
+  it('round-trips to an equal value with the same order', async () => {
+    await fc.assert(
       fc.property(anyValue, (value) => {
         const back = deserialize(serialize(value))
         expect(equal(back, value)).toBe(true)
@@ -101,8 +101,8 @@ describe('serialized text', () => {
     )
   })
 
-  it('equals JSON.stringify for a JSON value, as does formatValue', () => {
-    fc.assert(
+  it('equals JSON.stringify for a JSON value, as does formatValue', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect([serialize(value), formatValue(value)]).toEqual([
           JSON.stringify(value),
@@ -122,8 +122,8 @@ describe('serialized text', () => {
 })
 
 describe('a snapshot', () => {
-  it('is identical to the value, leaves the previous one intact and shares what is unchanged', () => {
-    fc.assert(
+  it('is identical to the value, leaves the previous one intact and shares what is unchanged', async () => {
+    await fc.assert(
       fc.property(anyValue, anyValue, anyValue, (common, first, second) => {
         const live = { common: [common], value: first }
         const before = snapshot(live)
@@ -143,8 +143,8 @@ describe('a snapshot', () => {
 })
 
 describe('validate', () => {
-  it('accepts all data, which survives structuredClone', () => {
-    fc.assert(
+  it('accepts all data, which survives structuredClone', async () => {
+    await fc.assert(
       fc.property(anyValue, (value) => {
         validate(value, where)
         expect(stateFingerprint(structuredClone(value), where)).toBe(stateFingerprint(value, where))

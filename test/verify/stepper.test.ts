@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Stepper, scenario, seconds, verify } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import told from '../../scenarios/two-phase-commit/bugs/aborts-when-uncertain.ts'
@@ -6,8 +6,10 @@ import { cases } from '../cases.ts'
 import { createScenario, randomProtocol, tableNode } from './random-protocol.ts'
 
 describe('the stepper', () => {
-  it('reaches only states that a search visits, and can undo its steps', { tags: 'slow' }, () => {
-    fc.assert(
+  it('reaches only states that a search visits, and can undo its steps', {
+    tags: 'slow',
+  }, async () => {
+    await fc.assert(
       fc.property(randomProtocol, fc.array(fc.nat(20), { maxLength: 12 }), (protocol, picks) => {
         const walked = createScenario(protocol)
         const known = new Set<string>()

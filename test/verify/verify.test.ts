@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   acceptor,
   always,
@@ -131,8 +131,10 @@ describe('verify', () => {
     expect(lost.violations[0]!.steps.some(({ type }) => type === 'drop')).toBe(true)
   })
 
-  it('replays every counterexample it finds, in every kind of network', { tags: 'slow' }, () => {
-    fc.assert(
+  it('replays every counterexample it finds, in every kind of network', {
+    tags: 'slow',
+  }, async () => {
+    await fc.assert(
       fc.property(randomProtocol, fc.nat(3), (protocol, sum) => {
         const modes = always(
           'not these modes',
@@ -148,8 +150,8 @@ describe('verify', () => {
     )
   })
 
-  it('visits every state that random simulations reach', { tags: 'slow' }, () => {
-    fc.assert(
+  it('visits every state that random simulations reach', { tags: 'slow' }, async () => {
+    await fc.assert(
       fc.property(randomProtocol, fc.nat(1_000), (protocol, seed) => {
         const { bounds } = protocol
         const model = createScenario({

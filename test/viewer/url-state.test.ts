@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import type { Change } from '../../src/viewer/model/what-if/changes.ts'
 import {
@@ -49,7 +49,7 @@ const change: fc.Arbitrary<Change> = fc.oneof(
     ),
 )
 
-it("round-trips the viewer's state", () => {
+it("round-trips the viewer's state", async () => {
   const address: fc.Arbitrary<Partial<UrlState>> = fc.record(
     {
       isSummary: fc.constant(true),
@@ -77,7 +77,7 @@ it("round-trips the viewer's state", () => {
     },
     { requiredKeys: [] },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(address, (given) => {
       expect(parseUrlState(format(given))).toEqual({ ...defaults, ...given })
     }),
@@ -115,11 +115,11 @@ it.each([
   expect(hasInvalidChange(hash)).toBe(isInvalid)
 })
 
-it('ignores invalid parameters', () => {
+it('ignores invalid parameters', async () => {
   const hash =
     '#event=x&view=9..1&change={"type":"nothing"}&change=oops&change={"type":"seed"}&run=both&axis=up'
   expect(parseUrlState(hash)).toEqual(defaults)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string(), (text) => {
       parseUrlState(`#${text}`)
     }),

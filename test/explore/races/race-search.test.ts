@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ms, races, serviceFaults } from 'lightcone'
 import { program } from 'lightcone/host'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   computeTrail,
@@ -19,8 +19,8 @@ const labels = fc.array(fc.integer({ min: 0, max: 3 }), { minLength: 1, maxLengt
 const hashCounts = fc.integer({ min: 1, max: 64 })
 
 describe('prefix hashes', () => {
-  it('match the same run at any resolution', () => {
-    fc.assert(
+  it('match the same run at any resolution', async () => {
+    await fc.assert(
       fc.property(labels, hashCounts, hashCounts, (all, fine, coarse) => {
         const trail = computeTrail(createJournal(all), fine)
         expect(isTrail(trail)).toBe(true)
@@ -31,8 +31,8 @@ describe('prefix hashes', () => {
     )
   })
 
-  it('locate a changed event within the reported range', () => {
-    fc.assert(
+  it('locate a changed event within the reported range', async () => {
+    await fc.assert(
       fc.property(labels, fc.nat(), hashCounts, (all, position, fine) => {
         const at = position % all.length
         const trail = computeTrail(createJournal(all), fine)

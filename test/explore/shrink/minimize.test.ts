@@ -1,16 +1,16 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { minimize } from '../../../src/explore/shrink/minimize.ts'
 
 const never = () => false
 
 describe('minimize', () => {
-  it('keeps exactly the necessary items, at any position', () => {
+  it('keeps exactly the necessary items, at any position', async () => {
     const items = fc.integer({ min: 1, max: 60 }).chain((length) => {
       const all = Array.from({ length }, (_, index) => index)
       return fc.tuple(fc.constant(all), fc.subarray(all))
     })
-    fc.assert(
+    await fc.assert(
       fc.property(items, ([all, needed]) => {
         const fails = (subset: readonly number[]) => needed.every((item) => subset.includes(item))
         expect(minimize(all, fails, never)).toEqual(needed)
@@ -18,8 +18,8 @@ describe('minimize', () => {
     )
   })
 
-  it('returns a 1-minimal result even if the predicate is not monotonic', () => {
-    fc.assert(
+  it('returns a 1-minimal result even if the predicate is not monotonic', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 1, maxLength: 30 }),
         (items) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   listFaultVariants,
@@ -17,8 +17,8 @@ describe('simplerTimes', () => {
     expect(new Set(times).size).toBe(times.length)
   })
 
-  it('terminates when applied repeatedly', () => {
-    fc.assert(
+  it('terminates when applied repeatedly', async () => {
+    await fc.assert(
       fc.property(fc.nat(100_000_000), fc.infiniteStream(fc.nat(30)), (start, choices) => {
         let time = start
         for (let steps = 0; ; steps++) {

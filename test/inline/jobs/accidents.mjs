@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { simulated } from 'lightcone/inline'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { createPacer, isJob, log, signalSelf, skipStartDelay } from './processes.mjs'
@@ -61,8 +61,8 @@ test('second call', async () => {
   await simulated({ seeds: 3 }, skipStartDelay)
 })
 
-test('property', () =>
-  fc.assert(
+test('property', async () =>
+  await fc.assert(
     fc.asyncProperty(fc.nat(), async () => {
       await simulated({ seeds: 3 }, skipStartDelay)
     }),

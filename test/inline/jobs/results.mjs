@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { chaos, ms, serviceFaults } from 'lightcone'
 import { program } from 'lightcone/host'
 import { checkConformance, simulated } from 'lightcone/inline'

@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { listClients, watchClients } from '../../../src/inline/real-sockets/clients.ts'
 import { withDeterminismGuard } from '../../../src/simulator/simulation/determinism-guard.ts'
@@ -35,10 +35,10 @@ test.each([
   ['replaced', { command: 'idle' }],
 ])(
   'clients that share objects are used exactly if a value within two fields is %s',
-  (_, fields) => {
+  async (_, fields) => {
     const index = fc.nat(7)
     const graphs = fc.array(fc.array(index, { maxLength: 2 }), { minLength: 8, maxLength: 8 })
-    fc.assert(
+    await fc.assert(
       fc.property(graphs, fc.uniqueArray(index), index, index, (edges, roots, queue, counter) => {
         const objects = edges.map(() => ({ count: 0, ...fields }))
         for (const [from, targets] of edges.entries())

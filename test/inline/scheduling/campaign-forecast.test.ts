@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ms, seconds, serviceFaults } from 'lightcone'
 import type { Sim, SimulatedOptions } from 'lightcone/inline'
 import { expect, it } from 'vitest'

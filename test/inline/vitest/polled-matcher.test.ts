@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it, onTestFinished } from 'vitest'
 import { PolledMatcher } from '../../../src/inline/vitest/polled-matcher.ts'
 import { cases } from '../../cases.ts'
@@ -25,7 +25,7 @@ it('reuses the error for equal plain data', () => {
   expect(second).toBe(first)
 })
 
-it('agrees with the plain matcher on series of similar values', () => {
+it('agrees with the plain matcher on series of similar values', async () => {
   const item = { a: 1 }
   const similarValues = [
     [0, -0, 0n, '0', Number.NaN, null, undefined],
@@ -38,7 +38,7 @@ it('agrees with the plain matcher on series of similar values', () => {
     .constantFrom(...similarValues)
     .chain((values) => fc.array(fc.constantFrom<unknown>(...values), { minLength: 8 }))
   const names = fc.constantFrom('toBe', 'toEqual', 'toStrictEqual', 'toContain', 'toMatchObject')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom('', 'not.'), names, series, (not, name, [expected, ...values]) => {
       const matcher = createMatcher(not + name, expected)
       for (const value of values)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { hashRing, placementOf, preferenceList, type View } from '../../../src/lightcone.ts'
 import {
@@ -70,9 +70,9 @@ describe('what a node receives', () => {
     }
   })
 
-  it('is reported as empty only if it receives no key', () => {
+  it('is reported as empty only if it receives no key', async () => {
     const some = fc.subarray(nodes, { minLength: 3 })
-    fc.assert(
+    await fc.assert(
       fc.property(
         some,
         some,

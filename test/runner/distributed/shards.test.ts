@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { parseShard } from '../../../src/explore/shard.ts'
 import { countSeeds, mergeRanges } from '../../../src/runner/campaign/generations.ts'
@@ -7,9 +7,9 @@ import { assignGenerations, type ShardingPlan } from '../../../src/runner/distri
 const getSlices = (division: ShardingPlan, scenario: number) =>
   [...assignGenerations(division, scenario)].flatMap(({ slices }) => slices)
 
-it('gives every seed to exactly one shard', () => {
+it('gives every seed to exactly one shard', async () => {
   const upTo = (max: number) => fc.integer({ min: 1, max })
-  fc.assert(
+  await fc.assert(
     fc.property(upTo(5), upTo(5_000), upTo(9_000), upTo(40), (scenarios, first, count, shards) => {
       const seeds = { first, last: first + count - 1 }
       const slices = getSlices({ scenarios, seeds, shards }, scenarios - 1)

@@ -2,7 +2,7 @@
 
 import { createServer, request as sendRequest } from 'node:http'
 import { text } from 'node:stream/consumers'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { constant, megabits, ms, us } from 'lightcone'
 import type { Sim, SimulatedOptions } from 'lightcone/inline'
 import { expect } from 'vitest'

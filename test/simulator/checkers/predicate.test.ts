@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { always } from '../../../src/simulator/checkers/always.ts'
 import { each } from '../../../src/simulator/checkers/each.ts'
@@ -81,8 +81,8 @@ describe('a predicate among many nodes', () => {
   const change = fc.record({ node: fc.nat(nodes - 1), to: fc.nat(8), unseen: fc.boolean() })
   it.each(Object.entries(predicates))(
     'of the form %s gives the same result as a full evaluation',
-    (_form, holds) => {
-      fc.assert(
+    async (_form, holds) => {
+      await fc.assert(
         fc.property(fc.array(change, { maxLength: 60 }), fc.nat(20), (changes, heals) => {
           const all = views(...Array.from({ length: nodes }, () => 0))
           const properties = (holds: Holds): Property[] => [

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { defineNode, type Property, scenario, seconds, verify } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import type { Operation } from '../../../src/simulator/checkers/history.ts'
@@ -185,10 +185,10 @@ describe('serializable under model checking', () => {
 
   it('depends only on real-time precedence, which the model checker preserves', {
     tags: 'slow',
-  }, () => {
+  }, async () => {
     const levels = ['serializable', 'strong-session-serializable', 'strict-serializable'] as const
     const sentences = new Set<string>()
-    fc.assert(
+    await fc.assert(
       fc.property(
         plans,
         fc.constantFrom('lists' as const, 'registers' as const),

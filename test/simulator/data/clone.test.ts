@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { cloneGraph } from '../../../src/simulator/data/clone.ts'
 import { Random } from '../../../src/simulator/kernel/random.ts'
@@ -15,8 +15,8 @@ class Node {
 }
 
 describe('cloneGraph', () => {
-  it('returns an equal value and leaves the original unchanged', () => {
-    fc.assert(
+  it('returns an equal value and leaves the original unchanged', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const root = { value }
         const { copy } = cloneGraph(root)
@@ -95,8 +95,8 @@ describe('cloneGraph', () => {
     expect(Object.keys(after.votes)).toEqual(['b', 'a'])
   })
 
-  it('equals the original after any change since an earlier copy', () => {
-    fc.assert(
+  it('equals the original after any change since an earlier copy', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (earlier, later) => {
         const root = { value: earlier as unknown }
         const { copy: before } = cloneGraph(root)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { fingerprint, stateFingerprint } from '../../../src/simulator/data/fingerprint.ts'
 
@@ -54,10 +54,10 @@ describe('fingerprints', () => {
 })
 
 describe('the fingerprint of a JSON value', () => {
-  it('is its JSON with sorted keys, whatever the strings and however many the keys', () => {
+  it('is its JSON with sorted keys, whatever the strings and however many the keys', async () => {
     const text = fc.oneof(fc.string({ maxLength: 20 }), fc.string({ unit: 'binary', maxLength: 4 }))
     const record = fc.dictionary(text, text, { maxKeys: 24, size: 'max' })
-    fc.assert(
+    await fc.assert(
       fc.property(record, (fields) => {
         const entries = Object.keys(fields)
           .sort()

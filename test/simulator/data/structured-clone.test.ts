@@ -1,5 +1,5 @@
 import { inspect } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import {
   type StructuredClone,
@@ -14,7 +14,7 @@ function expectNativeResult(value: unknown): void {
   expect(inspect(wrapped(value), options)).toBe(inspect(structuredClone(value), options))
 }
 
-it('copies any value as the native function does', () => {
+it('copies any value as the native function does', async () => {
   const values = fc.anything({
     maxKeys: 3,
     withBigInt: true,
@@ -24,7 +24,7 @@ it('copies any value as the native function does', () => {
     withNullPrototype: true,
     withSparseArray: true,
   })
-  fc.assert(fc.property(values, expectNativeResult), { numRuns: 500 })
+  await fc.assert(fc.property(values, expectNativeResult), { numRuns: 500 })
 })
 
 it.each([

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 /** A small set chosen to collide, so that two generated values are often equal or nearly so. */
 const primitive = fc.constantFrom<unknown>(

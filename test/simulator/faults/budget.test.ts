@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { chaos, crashes, pauses, Random, together } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { type Budget, filterByBudget, minority } from '../../../src/simulator/faults/budget.ts'
@@ -66,8 +66,8 @@ describe('a minority', () => {
 describe('a budget', () => {
   const schedules = fc.array(stop, { maxLength: 40, size: 'max' })
 
-  it('is never exceeded, across all faults that stop a node', () => {
-    fc.assert(
+  it('is never exceeded, across all faults that stop a node', async () => {
+    await fc.assert(
       fc.property(schedules, fc.nat({ max: 5 }), (schedule, atMost) => {
         expect(countMaxDown(filterByBudget(schedule, five, { atMost }))).toBeLessThanOrEqual(atMost)
       }),
@@ -75,8 +75,8 @@ describe('a budget', () => {
     )
   })
 
-  it('returns faults in time order, and keeps all that stop no node', () => {
-    fc.assert(
+  it('returns faults in time order, and keeps all that stop no node', async () => {
+    await fc.assert(
       fc.property(schedules, fc.nat({ max: 5 }), (schedule, atMost) => {
         const within = filterByBudget(schedule, five, { atMost })
         expect(within).toEqual([...within].sort((a, b) => a.at - b.at))
@@ -89,8 +89,8 @@ describe('a budget', () => {
     )
   })
 
-  it('drops only faults that would exceed it or that target a node that is down', () => {
-    fc.assert(
+  it('drops only faults that would exceed it or that target a node that is down', async () => {
+    await fc.assert(
       fc.property(schedules, fc.nat({ max: 3 }), (schedule, atMost) => {
         const within = filterByBudget(schedule, five, { atMost })
         const inTime = [...schedule].sort((a, b) => a.at - b.at)

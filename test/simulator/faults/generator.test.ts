@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { at, crash } from '../../../src/simulator/faults/fault.ts'
 import {
@@ -9,9 +9,9 @@ import {
 import { Random } from '../../../src/simulator/kernel/random.ts'
 
 describe('drawLogUniform', () => {
-  it('is a whole number from min to max', () => {
+  it('is a whole number from min to max', async () => {
     const bound = fc.integer({ min: 1, max: 2 ** 40 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ minLength: 1 }), bound, bound, (label, a, b) => {
         const [min, max] = [Math.min(a, b), Math.max(a, b)]
         const random = new Random(label)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, test } from 'vitest'
 import { describeFault, describeTimedFault } from '../../../src/simulator/faults/describe.ts'
 import type { Fault } from '../../../src/simulator/faults/fault.ts'
@@ -134,8 +134,8 @@ const fault = fc.oneof(
 ) as fc.Arbitrary<Fault>
 
 describe('a fault', () => {
-  it('round-trips through its description', { tags: 'slow' }, () => {
-    fc.assert(
+  it('round-trips through its description', { tags: 'slow' }, async () => {
+    await fc.assert(
       fc.property(fault, (given) => {
         expect(parseFault(describeFault(given))).toEqual(given)
       }),
@@ -143,16 +143,16 @@ describe('a fault', () => {
     )
   })
 
-  it('is read from its JSON', () => {
-    fc.assert(
+  it('is read from its JSON', async () => {
+    await fc.assert(
       fc.property(fault, (given) => {
         expect(parseFault(` ${JSON.stringify(given)}`)).toEqual(given)
       }),
     )
   })
 
-  it('round-trips with its time, with or without a number, and through JSON', () => {
-    fc.assert(
+  it('round-trips with its time, with or without a number, and through JSON', async () => {
+    await fc.assert(
       fc.property(time, fault, (at, given) => {
         const timed = { at, fault: given }
         expect(parseTimedFault(describeTimedFault(timed))).toEqual(timed)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { listCapacity } from '../../../src/simulator/kernel/sorted-list.ts'
 import { cases } from '../../cases.ts'
@@ -88,9 +88,9 @@ describe.each([
   ['the event queue', () => new NumberedEntries()],
   ['the event queue after many entries', createWheelQueue],
 ])('%s', (_, newQueue) => {
-  it('pops in order of time and insertion, for any mix of pushes, pops and peeks', () => {
+  it('pops in order of time and insertion, for any mix of pushes, pops and peeks', async () => {
     const operations = fc.array(operation, { maxLength: 300, size: 'max' })
-    fc.assert(
+    await fc.assert(
       fc.property(operations, (ops) => compare(newQueue(), ops)),
       { numRuns: cases(200) },
     )

@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { exp } from '../../../src/simulator/kernel/exponential.ts'
 import { cases } from '../../cases.ts'
 
-test('exp agrees with Math.exp to a relative error of 1e-13 for |x| ≤ 100', () => {
-  fc.assert(
+test('exp agrees with Math.exp to a relative error of 1e-13 for |x| ≤ 100', async () => {
+  await fc.assert(
     fc.property(fc.double({ min: -100, max: 100, noNaN: true }), (x) => {
       expect(Math.abs(exp(x) / Math.exp(x) - 1)).toBeLessThan(1e-13)
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { ln } from '../../../src/simulator/kernel/logarithm.ts'
 import { cases } from '../../cases.ts'
@@ -9,8 +9,8 @@ function bitsOf(x: number): string {
   return view.getBigUint64(0).toString(16).padStart(16, '0')
 }
 
-test('ln agrees with Math.log to a relative error of 1e-14 over all positive doubles', () => {
-  fc.assert(
+test('ln agrees with Math.log to a relative error of 1e-14 over all positive doubles', async () => {
+  await fc.assert(
     fc.property(fc.double({ min: Number.MIN_VALUE, max: Number.MAX_VALUE, noNaN: true }), (x) => {
       expect(Math.abs(ln(x) - Math.log(x))).toBeLessThanOrEqual(1e-14 * Math.abs(Math.log(x)))
     }),
@@ -43,8 +43,8 @@ test('ln is exact where it can be', () => {
   expect(ln(Number.NaN)).toBeNaN()
 })
 
-test('ln never decreases', () => {
-  fc.assert(
+test('ln never decreases', async () => {
+  await fc.assert(
     fc.property(fc.double({ min: 1e-300, max: 1e300, noNaN: true }), (x) => {
       expect(ln(x * (1 + 4 * Number.EPSILON))).toBeGreaterThanOrEqual(ln(x))
     }),

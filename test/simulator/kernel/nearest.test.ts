@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { didYouMean, editDistance, findNearest } from '../../../src/simulator/kernel/nearest.ts'
 
@@ -15,9 +15,9 @@ describe('the edit distance', () => {
     expect(editDistance(from, to)).toBe(distance)
   })
 
-  it('is symmetric, zero only for equal words, and no more than the longer word', () => {
+  it('is symmetric, zero only for equal words, and no more than the longer word', async () => {
     const words = fc.string({ unit: fc.constantFrom('a', 'b', 'c'), maxLength: 6 })
-    fc.assert(
+    await fc.assert(
       fc.property(words, words, (a, b) => {
         const distance = editDistance(a, b)
         expect(editDistance(b, a)).toBe(distance)

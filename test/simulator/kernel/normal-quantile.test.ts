@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { normalQuantile } from '../../../src/simulator/kernel/normal-quantile.ts'
 
@@ -16,8 +16,8 @@ test.each([
   expect(Math.abs(normalQuantile(p) - quantile)).toBeLessThanOrEqual(1.2e-9 * Math.abs(quantile))
 })
 
-test('the normal quantile is odd about one half, and grows', () => {
-  fc.assert(
+test('the normal quantile is odd about one half, and grows', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 2 ** 31 - 1 }), (n) => {
       const p = n / 2 ** 32
       expect(normalQuantile(1 - p)).toBeCloseTo(-normalQuantile(p), 12)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../../src/simulator/kernel/errors.ts'
 import { deriveDraw, Random } from '../../../src/simulator/kernel/random.ts'
@@ -16,8 +16,8 @@ describe('a random stream', () => {
     expect(new Random('hello.').bits() / 2 ** 32).toBe(0.4783254903741181)
   })
 
-  it('is a pure function of its label', () => {
-    fc.assert(
+  it('is a pure function of its label', async () => {
+    await fc.assert(
       fc.property(label, (text) => {
         expect(draws(text, 10)).toEqual(draws(text, 10))
       }),
@@ -62,12 +62,12 @@ describe('a random stream', () => {
 })
 
 describe('int', () => {
-  it('stays within its bounds, both included, for any span', () => {
+  it('stays within its bounds, both included, for any span', async () => {
     const bound = fc.oneof(
       fc.integer({ min: -10, max: 10 }),
       fc.integer({ min: -(2 ** 51), max: 2 ** 51 }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(label, bound, bound, (text, a, b) => {
         const [min, max] = [Math.min(a, b), Math.max(a, b)]
         const random = new Random(text)
@@ -135,8 +135,8 @@ describe('chance, pick and shuffle', () => {
     expect(() => random.pick([])).toThrow(UsageError)
   })
 
-  it('shuffle leaves the items as they are, in another order, and the original untouched', () => {
-    fc.assert(
+  it('shuffle leaves the items as they are, in another order, and the original untouched', async () => {
+    await fc.assert(
       fc.property(label, fc.array(fc.integer()), (text, items) => {
         const before = [...items]
         const shuffled = new Random(text).shuffle(items)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../../src/simulator/kernel/errors.ts'
 import {
@@ -17,8 +17,8 @@ describe('spans of time', () => {
     expect([ms(-5), ms(0)]).toEqual([-5_000, 0])
   })
 
-  it('may have any number of microseconds, written in any unit', () => {
-    fc.assert(
+  it('may have any number of microseconds, written in any unit', async () => {
+    await fc.assert(
       fc.property(fc.nat({ max: 10 ** 12 }), (time) => {
         expect(ms(time / 1_000)).toBe(time)
         expect(seconds(time / 1_000_000)).toBe(time)
@@ -69,8 +69,8 @@ describe('times as text', () => {
     expect(parseTime(text)).toBe(time)
   })
 
-  it('are read back exactly as they were written', () => {
-    fc.assert(
+  it('are read back exactly as they were written', async () => {
+    await fc.assert(
       fc.property(fc.nat({ max: 10 ** 13 }), (time) => {
         expect(parseTime(formatTime(time))).toBe(time)
       }),

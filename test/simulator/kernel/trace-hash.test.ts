@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ValueHash } from '../../../src/simulator/data/value-hash.ts'
 import { hashText } from '../../../src/simulator/kernel/text-hash.ts'
@@ -47,7 +47,7 @@ describe('the trace hash', () => {
     `)
   })
 
-  it('distinguishes JSON values exactly as JSON does', () => {
+  it('distinguishes JSON values exactly as JSON does', async () => {
     const digest = (value: unknown) => {
       const hash = new TraceHash()
       hash.addValueHash(new ValueHash().hash(value))
@@ -74,7 +74,7 @@ describe('the trace hash', () => {
       fc.jsonValue(),
       fc.object({ values: [fc.constantFrom(...values)], maxDepth: 2 }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(data, data, (one, other) => {
         expect(digest(JSON.parse(JSON.stringify(one)))).toBe(digest(one))
         expect(digest(one) === digest(other)).toBe(JSON.stringify(one) === JSON.stringify(other))
@@ -114,16 +114,16 @@ describe('the trace hash', () => {
     expect(hash.digest()).toMatchInlineSnapshot(`"29c0c3933d577c2a"`)
   })
 
-  it('is sixteen hexadecimal digits', () => {
-    fc.assert(
+  it('is sixteen hexadecimal digits', async () => {
+    await fc.assert(
       fc.property(fc.array(header), (headers) => {
         expect(digestOf(headers)).toMatch(/^[0-9a-f]{16}$/)
       }),
     )
   })
 
-  it('depends on the order of events', () => {
-    fc.assert(
+  it('depends on the order of events', async () => {
+    await fc.assert(
       fc.property(header, header, fc.array(header), (a, b, rest) => {
         fc.pre(a.join() !== b.join())
         expect(digestOf([a, b, ...rest])).not.toBe(digestOf([b, a, ...rest]))
@@ -132,8 +132,8 @@ describe('the trace hash', () => {
     )
   })
 
-  it('changes with each field of a header, and stays changed', () => {
-    fc.assert(
+  it('changes with each field of a header, and stays changed', async () => {
+    await fc.assert(
       fc.property(
         fc.array(header),
         header,
@@ -176,8 +176,8 @@ describe('the sum of digests', () => {
     return sum.digest()
   }
 
-  it('is the same in whatever order runs are added', () => {
-    fc.assert(
+  it('is the same in whatever order runs are added', async () => {
+    await fc.assert(
       fc.property(fc.array(run), fc.infiniteStream(fc.nat()), (runs, order) => {
         const shuffled = runs
           .map((item) => ({ item, rank: order.next().value as number }))
@@ -187,8 +187,8 @@ describe('the sum of digests', () => {
     )
   })
 
-  it('merges from the sums of disjoint parts', () => {
-    fc.assert(
+  it('merges from the sums of disjoint parts', async () => {
+    await fc.assert(
       fc.property(fc.array(run), fc.array(run), (left, right) => {
         const merged = new DigestSum()
         merged.merge(sumOf(left))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../../src/simulator/kernel/errors.ts'
 import { percent } from '../../../src/simulator/kernel/probability.ts'
@@ -105,7 +105,7 @@ describe('latencies', () => {
     expect(Math.abs(share(nested, (x) => x === 2) - 0.1)).toBeLessThan(near(0.1))
   })
 
-  it('are whole, at least 0 and the same for the same draw', () => {
+  it('are whole, at least 0 and the same for the same draw', async () => {
     const latency = fc.oneof(
       fc.nat({ max: 10 ** 9 }).map(constant),
       fc
@@ -118,7 +118,7 @@ describe('latencies', () => {
         .tuple(fc.nat({ max: 10 ** 9 }), fc.nat({ max: 40 }))
         .map(([median, tenths]) => logNormal({ median, sigma: tenths / 20 })),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(latency, bits, (distribution, draw) => {
         const sampled = createLatencySampler(distribution)(draw)
         expect(Number.isSafeInteger(sampled) && sampled >= 0).toBe(true)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { measureJson } from '../../../src/simulator/data/json-size.ts'
 import { UsageError } from '../../../src/simulator/kernel/errors.ts'
@@ -85,8 +85,8 @@ describe('a link', () => {
     expect(arrivals.some((arrival, i) => i > 0 && arrival < arrivals[i - 1]!)).toBe(true)
   })
 
-  it('never reorders under fifo, copies included', () => {
-    fc.assert(
+  it('never reorders under fifo, copies included', async () => {
+    await fc.assert(
       fc.property(
         fc.string({ minLength: 1 }),
         fc.nat({ max: 1_000 }),

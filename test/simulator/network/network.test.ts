@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../../src/simulator/kernel/errors.ts'
 import { percent } from '../../../src/simulator/kernel/probability.ts'
@@ -78,14 +78,14 @@ describe('the network', () => {
     expect(net.isHealthy).toBe(true)
   })
 
-  it('cuts exactly the links of the active partitions, in any order of starts and ends', () => {
+  it('cuts exactly the links of the active partitions, in any order of starts and ends', async () => {
     const shape: fc.Arbitrary<PartitionShape> = fc.oneof(
       fc.constantFrom(...nodes).map((node) => ({ shape: 'isolate' as const, node })),
       fc
         .shuffledSubarray(nodes, { minLength: 2 })
         .map(([first, ...rest]) => ({ shape: 'oneWay' as const, from: [first!], to: rest })),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(shape, fc.boolean()), { maxLength: 6 }), (list) => {
         const all = network()
         for (const [id, [cut]] of list.entries()) all.partition(id, cut)

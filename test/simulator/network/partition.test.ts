@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../../src/simulator/kernel/errors.ts'
 import {
@@ -89,7 +89,7 @@ describe('a partition', () => {
     }
   })
 
-  it('never cuts a node that it does not name, nor a node from itself', () => {
+  it('never cuts a node that it does not name, nor a node from itself', async () => {
     const groups = fc
       .shuffledSubarray(five, { minLength: 4 })
       .map(([a, b, ...rest]) => [[a!, b!], rest])
@@ -103,7 +103,7 @@ describe('a partition', () => {
       })),
       fc.shuffledSubarray(five, { minLength: 4 }).map((ring) => ({ shape: 'ring' as const, ring })),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(shape, (partition) => {
         const named = listNamedNodes(partition)
         for (const [from, to] of listCutPairs(partition, five)) {

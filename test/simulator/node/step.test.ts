@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   always,
   cluster,
@@ -205,7 +205,7 @@ describe('a nested part', () => {
   })
 })
 
-it('the inlined delivery of a message behaves like step', { tags: 'slow' }, () => {
+it('the inlined delivery of a message behaves like step', { tags: 'slow' }, async () => {
   const acts = {
     count: (state) => state.count++,
     reply: (_state, { fuel }, ctx) => ctx.reply({ type: 'work', fuel: fuel - 1 }),
@@ -233,7 +233,7 @@ it('the inlined delivery of a message behaves like step', { tags: 'slow' }, () =
     minLength: 1,
   })
   let deliveries = 0
-  fc.assert(
+  await fc.assert(
     fc.property(script, fc.nat(), (steps, seed) => {
       const subject = scenario({
         title: 'Scripted nodes',

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import orderComesAgain from '../../../scenarios/authentication/a-recorded-order-comes-again.ts'
 import oldConnection from '../../../scenarios/connections/a-follower-counts-what-came-over-an-old-connection.ts'
@@ -59,9 +59,9 @@ function getOutcome({ events, endedAt, hash, stats, history }: Run): unknown {
 }
 
 describe('a checkpoint', () => {
-  it('resumes like the original run, any number of times', { tags: 'slow' }, () => {
+  it('resumes like the original run, any number of times', { tags: 'slow' }, async () => {
     let taken = 0
-    fc.assert(
+    await fc.assert(
       fc.property(
         randomScenarioSpec,
         fc.nat(),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { alwaysStep } from '../../../src/simulator/checkers/always-step.ts'
 import { sometimes } from '../../../src/simulator/checkers/sometimes.ts'
 import type { Fault } from '../../../src/simulator/faults/fault.ts'

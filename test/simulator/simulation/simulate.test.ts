@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { seconds } from '../../../src/simulator/kernel/time.ts'
 import { defineNode } from '../../../src/simulator/node/define-node.ts'
@@ -21,9 +21,9 @@ const seed = fc.integer({ min: 1, max: 1_000_000 })
 
 it('a random protocol gives the same run for a seed, whatever is recorded', {
   tags: 'slow',
-}, () => {
+}, async () => {
   const seen = new Set<string>()
-  fc.assert(
+  await fc.assert(
     fc.property(randomScenarioSpec, seed, (drawn, seed) => {
       const world = buildRandomScenario(drawn)
       const run = withoutTrace(simulate(world, { seed, deepHash: true }))
@@ -41,8 +41,8 @@ it('a random protocol gives the same run for a seed, whatever is recorded', {
   expect(seen.size).toBeGreaterThan(cases(35))
 })
 
-it('ordinary messages behave the same on the fast and slow paths', { tags: 'slow' }, () => {
-  fc.assert(
+it('ordinary messages behave the same on the fast and slow paths', { tags: 'slow' }, async () => {
+  await fc.assert(
     fc.property(randomScenarioSpec, seed, (drawn, seed) => {
       const world = buildRandomScenario(drawn)
       // `recordSent` disables the fast send path, and immutable states the fast delivery path.
@@ -59,8 +59,8 @@ it('ordinary messages behave the same on the fast and slow paths', { tags: 'slow
 
 it('a random protocol runs the same from its plan as from the seed that drew the plan, through JSON', {
   tags: 'slow',
-}, () => {
-  fc.assert(
+}, async () => {
+  await fc.assert(
     fc.property(randomScenarioSpec, seed, (drawn, seed) => {
       const world = buildRandomScenario(drawn)
       const run = withoutTrace(simulate(world, { seed, deepHash: true }))
@@ -71,8 +71,8 @@ it('a random protocol runs the same from its plan as from the seed that drew the
   )
 })
 
-it('a random protocol runs the same step by step', () => {
-  fc.assert(
+it('a random protocol runs the same step by step', async () => {
+  await fc.assert(
     fc.property(randomScenarioSpec, seed, (drawn, seed) => {
       const world = buildRandomScenario(drawn)
       const run = withoutTrace(simulate(world, { seed, deepHash: true }))
@@ -84,9 +84,11 @@ it('a random protocol runs the same step by step', () => {
   )
 })
 
-it('a lazy trace equals an eagerly recorded one, however the run ended', { tags: 'slow' }, () => {
+it('a lazy trace equals an eagerly recorded one, however the run ended', {
+  tags: 'slow',
+}, async () => {
   let stopped = 0
-  fc.assert(
+  await fc.assert(
     fc.property(
       randomScenarioSpec,
       seed,
@@ -134,10 +136,10 @@ it('a lazy trace throws if the rerun diverges', () => {
 
 it('every message of a random protocol is accounted for: sent + duplicated = delivered + dropped + in flight', {
   tags: 'slow',
-}, () => {
+}, async () => {
   let sent = 0
   const dropped = new Set<string>()
-  fc.assert(
+  await fc.assert(
     fc.property(randomScenarioSpec, seed, fc.nat({ max: 200_000 }), (drawn, seed, until) => {
       const world = buildRandomScenario(drawn)
       const { stats } = simulate(world, { seed, until })

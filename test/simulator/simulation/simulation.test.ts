@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { always } from '../../../src/simulator/checkers/always.ts'
 import { eventually } from '../../../src/simulator/checkers/eventually.ts'
@@ -396,8 +396,10 @@ describe('stepping', () => {
 })
 
 describe('rewinding', () => {
-  it('gives at every moment the states that a stepped run has there', { tags: 'slow' }, () => {
-    fc.assert(
+  it('gives at every moment the states that a stepped run has there', {
+    tags: 'slow',
+  }, async () => {
+    await fc.assert(
       fc.property(randomScenarioSpec, fc.nat(), (drawn, seed) => {
         const world = buildRandomScenario(drawn)
         const { trace } = simulate(world, { seed, record: true })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Random } from '../../../src/simulator/kernel/random.ts'
 import { type DiskFaultKind, DiskImage } from '../../../src/simulator/storage/disk.ts'
@@ -90,7 +90,7 @@ describe('a disk without faults', () => {
     expect([image.read('log').length, image.read('snapshot').length]).toEqual([0, 0])
   })
 
-  it('behaves like a byte array that crashes reset to its last synced state', () => {
+  it('behaves like a byte array that crashes reset to its last synced state', async () => {
     const write = fc.record({
       at: fc.nat({ max: 40 }),
       content: fc.string({ minLength: 1, maxLength: 8 }),
@@ -100,7 +100,7 @@ describe('a disk without faults', () => {
       { weight: 2, arbitrary: fc.constant('sync' as const) },
       { weight: 1, arbitrary: fc.constant('crash' as const) },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const image = disk()
         let cache: number[] = []

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../../src/simulator/kernel/errors.ts'
 import { crc32, decodeRecords, encodeRecord } from '../../../src/simulator/storage/records.ts'
@@ -25,8 +25,8 @@ describe('records', () => {
     .array(fc.jsonValue(), { maxLength: 6 })
     .map((list) => JSON.parse(JSON.stringify(list)))
 
-  it('come back as they were written', () => {
-    fc.assert(
+  it('come back as they were written', async () => {
+    await fc.assert(
       fc.property(values, (list: unknown[]) => {
         const file = joined(...list.map(encodeRecord))
         expect(decodeRecords(file)).toEqual({ records: list, damage: null, end: file.length })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { clone } from '../../../src/simulator/data/clone.ts'
 import { identical } from '../../../src/simulator/data/equal.ts'
@@ -18,8 +18,8 @@ const anyValue = fc.oneof(data, graph)
 const many = { numRuns: cases(1_000) }
 
 describe('a snapshot', () => {
-  it('gives back the value with its shared references, whatever the earlier one was', () => {
-    fc.assert(
+  it('gives back the value with its shared references, whatever the earlier one was', async () => {
+    await fc.assert(
       fc.property(anyValue, anyValue, anyValue, (common, first, second) => {
         const live = { common, part: first }
         const before = snapshot(live)
@@ -33,8 +33,8 @@ describe('a snapshot', () => {
     )
   })
 
-  it('needs a write exactly if the contents or their order have changed', () => {
-    fc.assert(
+  it('needs a write exactly if the contents or their order have changed', async () => {
+    await fc.assert(
       fc.property(anyValue, anyValue, (one, other) => {
         const before = snapshot(one)
         expect(needsWrite(snapshot(clone(one), before), before)).toBe(false)
@@ -146,7 +146,7 @@ describe('entries', () => {
     expect(restoreSnapshot(of(chosen, ['log'], before))).toEqual({ log: { 3: entry(1) } })
   })
 
-  it('detect writes as accurately as a deep comparison', () => {
+  it('detect writes as accurately as a deep comparison', async () => {
     const change = fc.oneof(
       fc.record({ type: fc.constant('push' as const), term: fc.nat(2) }),
       fc.record({ type: fc.constant('cut' as const), at: fc.nat(4), count: fc.nat(2) }),
@@ -154,7 +154,7 @@ describe('entries', () => {
       fc.record({ type: fc.constant('copy' as const), at: fc.nat(4) }),
       fc.record({ type: fc.constant('nothing' as const) }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 20 }), (changes) => {
         const log: Entry[] = []
         let known: Snapshot | null = null

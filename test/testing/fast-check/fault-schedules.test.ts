@@ -20,8 +20,8 @@ const everything = [
 ] as const
 const all = { until: seconds(4), include: everything, upgradeTo: ['next'] }
 
-it('schedules stay within their budget and their time limit', () => {
-  fc.assert(
+it('schedules stay within their budget and their time limit', async () => {
+  await fc.assert(
     fc.property(faultSchedules(nodes, { until: ms(900), budget: { atMost: 1 } }), (schedule) => {
       expect(filterByBudget(schedule, nodes, { atMost: 1 })).toEqual(schedule)
       expect(schedule.every(({ at }) => at < ms(900))).toBe(true)

@@ -46,12 +46,12 @@ describe("a scenario's own operations", () => {
 })
 
 describe('operations', () => {
-  it('of key-value clients write each value only once', () => {
+  it('of key-value clients write each value only once', async () => {
     for (const arbitrary of [
       keyValueOperations('c1', { keys: 3 }),
       registerOperations('c1', { keys: 3 }),
     ])
-      fc.assert(
+      await fc.assert(
         fc.property(arbitrary, (all) => {
           const written = all.flatMap(({ input }) =>
             'value' in input ? [JSON.stringify(input.value)] : [],
@@ -62,8 +62,8 @@ describe('operations', () => {
       )
   })
 
-  it('respect the pause and length limits', () => {
-    fc.assert(
+  it('respect the pause and length limits', async () => {
+    await fc.assert(
       fc.property(operations(fc.constant('x'), { maxLength: 4, pause: ms(9) }), (all) => {
         expect(all.length).toBeLessThanOrEqual(4)
         expect(all.every(({ after }) => after >= 0 && after <= ms(9))).toBe(true)
@@ -71,9 +71,9 @@ describe('operations', () => {
     )
   })
 
-  it('of transactions go to the coordinators, between two accounts', () => {
+  it('of transactions go to the coordinators, between two accounts', async () => {
     const arbitrary = transactionOperations(['p', 'q'], transferInputs(['a', 'b', 'c'], 5))
-    fc.assert(
+    await fc.assert(
       fc.property(arbitrary, (all) => {
         for (const { coordinator, input } of all) {
           expect(['p', 'q']).toContain(coordinator)
@@ -85,7 +85,7 @@ describe('operations', () => {
     )
   })
 
-  it('are executed by the clients of a plan', () => {
+  it('are executed by the clients of a plan', async () => {
     const servers = ['n1', 'n2', 'n3']
     const world = scenario({
       title: 'Three servers and a client',
@@ -97,7 +97,7 @@ describe('operations', () => {
       faults: fc.constant([]),
       operations: { client: keyValueOperations('client', { maxLength: 5 }) },
     })
-    fc.assert(
+    await fc.assert(
       fc.property(arbitrary, (plan) => {
         const { history, verdict } = simulate(world, { plan })
         expect(verdict).toBe('passed')

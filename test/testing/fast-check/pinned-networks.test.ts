@@ -19,9 +19,9 @@ it('drop, delay or duplicate some messages', () => {
   expect(Math.max(...networks.map(({ latency }) => latency))).toBeLessThanOrEqual(ms(5))
 })
 
-it('make plans run deterministically', () => {
+it('make plans run deterministically', async () => {
   const arbitrary = plans(persistentLock, { network: pinnedNetworks(nodes) })
-  fc.assert(
+  await fc.assert(
     fc.property(arbitrary, (plan) => {
       expect(simulate(persistentLock, { plan }).hash).toBe(simulate(persistentLock, { plan }).hash)
     }),

@@ -12,8 +12,8 @@ import lock from '../lock-server.ts'
 
 const short = { ...forgetfulVoters, until: seconds(3) }
 
-it('plans run, and the same way each time', { tags: 'slow' }, () => {
-  fc.assert(
+it('plans run, and the same way each time', { tags: 'slow' }, async () => {
+  await fc.assert(
     fc.property(plans(short), (plan) => {
       expect(simulate(short, { plan }).hash).toBe(simulate(short, { plan }).hash)
     }),

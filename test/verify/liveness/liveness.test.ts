@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   type Counterexample,
   cluster,
@@ -409,9 +409,11 @@ describe('a liveness property', () => {
     expect(verify(model, { reductions: { symmetry: false } }).verdict).toBe('violated')
   })
 
-  it('has counterexamples that satisfy the definition of weak fairness', { tags: 'slow' }, () => {
+  it('has counterexamples that satisfy the definition of weak fairness', {
+    tags: 'slow',
+  }, async () => {
     let cycles = 0
-    fc.assert(
+    await fc.assert(
       fc.property(randomProtocol, fc.nat(3), fc.boolean(), (protocol, sum, heals) => {
         const model = tableScenario(protocol, modesAre(sum), heals ? { healAt: ms(900) } : {})
         const { violations } = verify(model, { bounds: { states: 1_000 } })
@@ -514,9 +516,9 @@ describe('a liveness property', () => {
     })
   })
 
-  it('has lassos as short as those found by brute force', { tags: 'slow' }, () => {
+  it('has lassos as short as those found by brute force', { tags: 'slow' }, async () => {
     const seen = new Set<string>()
-    fc.assert(
+    await fc.assert(
       fc.property(
         randomProtocol,
         fc.nat(3),
@@ -556,8 +558,8 @@ describe('a liveness property', () => {
     for (const length of lengths.slice(0, cases(6, 4))) expect(seen).toContain(length)
   })
 
-  it('has the same verdict in every search order', { tags: 'slow' }, () => {
-    fc.assert(
+  it('has the same verdict in every search order', { tags: 'slow' }, async () => {
+    await fc.assert(
       fc.property(randomProtocol, fc.nat(3), fc.boolean(), (protocol, sum, heals) => {
         const model = tableScenario(protocol, modesAre(sum), heals ? { healAt: ms(900) } : {})
         const [broad, ...others] = (['breadth', 'depth', 'deepening'] as const).map((order) => {
@@ -580,9 +582,9 @@ describe('a liveness property', () => {
 
   it('can become undecided with fewer timeouts, but never gets the opposite verdict', {
     tags: 'slow',
-  }, () => {
+  }, async () => {
     const seen = new Set<string>()
-    fc.assert(
+    await fc.assert(
       fc.property(randomProtocol, fc.nat(3), (protocol, sum) => {
         const model = tableScenario(protocol, modesAre(sum))
         const { verdict } = verify(model, { bounds: { states: 1_000 } })
@@ -599,8 +601,8 @@ describe('a liveness property', () => {
     expect(seen).toContain('violated, violated with fewer')
   })
 
-  it('holds in all random runs if it is verified', { tags: 'slow' }, () => {
-    fc.assert(
+  it('holds in all random runs if it is verified', { tags: 'slow' }, async () => {
+    await fc.assert(
       fc.property(randomProtocol, fc.nat(3), fc.nat(1_000), (protocol, sum, seed) => {
         const model = tableScenario(protocol, modesAre(sum))
         fc.pre(verify(model, { bounds: { states: 500 } }).verdict === 'verified')

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { FingerprintSet } from '../../../src/verify/order/fingerprints.ts'
 
@@ -9,8 +9,8 @@ const half = fc.oneof(
   fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }),
 )
 
-it('assigns ids in insertion order, and matches both halves of a fingerprint', () => {
-  fc.assert(
+it('assigns ids in insertion order, and matches both halves of a fingerprint', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(half, half), { minLength: 1, maxLength: 200 }), (pairs) => {
       const fingerprints = new FingerprintSet()
       const numbers = new Map<string, number>()

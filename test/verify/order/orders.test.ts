@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   always,
   type OrderName,
@@ -33,8 +33,8 @@ function toStateKey({ nodes, messages }: VisitedState): string {
 }
 
 describe('the search orders', () => {
-  it('visit the same states, steps and terminal states', { tags: 'slow' }, () => {
-    fc.assert(
+  it('visit the same states, steps and terminal states', { tags: 'slow' }, async () => {
+    await fc.assert(
       fc.property(randomProtocol, fc.boolean(), (protocol, isReduced) => {
         const search = (order: OrderName) => {
           const seen: string[] = []
@@ -56,8 +56,8 @@ describe('the search orders', () => {
 
   it('visit everything within a depth bound, even if they first reach it by a longer path', {
     tags: 'slow',
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(randomProtocol, fc.nat(8), (protocol, depth) => {
         const search = (order: OrderName) => {
           const seen: string[] = []
@@ -77,8 +77,8 @@ describe('the search orders', () => {
 
   it('give the same verdict with replayable counterexamples, and deepening finds shortest ones', {
     tags: 'slow',
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(randomProtocol, fc.nat(3), (protocol, sum) => {
         const model = createScenario(protocol, { holds: [modesOtherThan(sum)] })
         const search = (order: OrderName) => verify(model, { order, bounds: { states: 2_000 } })
@@ -99,8 +99,8 @@ describe('the search orders', () => {
     )
   })
 
-  it('shorten a depth-first trace under a depth bound, and report the shorter length', () => {
-    fc.assert(
+  it('shorten a depth-first trace under a depth bound, and report the shorter length', async () => {
+    await fc.assert(
       fc.property(
         randomProtocol,
         fc.nat(3),
@@ -184,7 +184,7 @@ describe('random walks', () => {
     }
   })
 
-  it('reach situations, and find expected violations', () => {
+  it('reach situations, and find expected violations', async () => {
     const modes = modesOtherThan(0)
     const allCommitted = sometimes(
       'all have committed',
@@ -193,7 +193,7 @@ describe('random walks', () => {
     )
     const walked = verify(commit({ reaches: [allCommitted] }), { order: 'random' })
     expect(walked.reached['all have committed']).toBeGreaterThanOrEqual(6)
-    fc.assert(
+    await fc.assert(
       fc.property(randomProtocol, (protocol) => {
         const model = createScenario(protocol, { violates: [modes] })
         fc.pre(verify(model, { bounds: { states: 300 } }).verdict === 'shown')

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   always,
   alwaysStep,
@@ -70,9 +70,9 @@ describe('sleep sets', () => {
   ] as [string, typeof randomProtocol, (sum: number) => Property[]][])(
     'save steps without changing states, terminal states, depths or verdicts, under a property %s',
     { tags: 'slow' },
-    (_, protocols, properties) => {
+    async (_, protocols, properties) => {
       let savedInAll = 0
-      fc.assert(
+      await fc.assert(
         fc.property(protocols, fc.nat(4), reduction, (protocol, sum, reductions) => {
           const reaches = [
             sometimes('mode 2', table, (states) => states.some(({ mode }) => mode === 2)),
@@ -90,8 +90,8 @@ describe('sleep sets', () => {
     },
   )
 
-  it('preserve deadlocks', { tags: 'slow' }, () => {
-    fc.assert(
+  it('preserve deadlocks', { tags: 'slow' }, async () => {
+    await fc.assert(
       fc.property(failingProtocol, fc.nat(4), reduction, (protocol, sum, reductions) => {
         const mayEnd = (states: Readonly<Record<string, unknown>>) =>
           sumOfModes(Object.values(states) as TableState[]) !== sum
@@ -101,9 +101,9 @@ describe('sleep sets', () => {
     )
   })
 
-  it('preserve the states of a search with a clock', { tags: 'slow' }, () => {
+  it('preserve the states of a search with a clock', { tags: 'slow' }, async () => {
     let savedInAll = 0
-    fc.assert(
+    await fc.assert(
       fc.property(randomProtocol, fc.nat(4), (protocol, sum) => {
         const model = createScenario(protocol, { holds: [remembers(`n${sum}`)] })
         savedInAll += saved(model, {}, { clock: { tick: 1, until: 2 } })
@@ -113,7 +113,7 @@ describe('sleep sets', () => {
     expect(savedInAll).toBeGreaterThan(0)
   })
 
-  it('are disabled under symmetry, which reorders the nodes', { tags: 'slow' }, () => {
+  it('are disabled under symmetry, which reorders the nodes', { tags: 'slow' }, async () => {
     const changes = alwaysWithMemory(
       'few changes',
       table,
@@ -123,7 +123,7 @@ describe('sleep sets', () => {
         return true
       },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(symmetricProtocol, fc.nat(4), reduction, (protocol, sum, reductions) => {
         const symmetry = [protocol.tables.map((_, index) => `n${index + 1}`)]
         const model = createScenario(protocol, { holds: [modes(sum + 2), changes] })
@@ -156,8 +156,8 @@ describe('sleep sets', () => {
 
   it('are disabled under a within constraint, which the other order of steps may leave', {
     tags: 'slow',
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(randomProtocol, fc.nat(4), (protocol, sum) => {
         const within = (states: Readonly<Record<string, unknown>>) =>
           sumOfModes(Object.values(states) as TableState[]) !== sum + 1

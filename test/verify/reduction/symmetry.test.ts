@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   always,
   cluster,
@@ -15,8 +15,8 @@ import { createScenario, symmetricProtocol, tableNode } from '../random-protocol
 describe('symmetry', () => {
   it('gives the same verdict at the same depth, and visits at least one state of each orbit', {
     tags: 'slow',
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(symmetricProtocol, fc.nat(4), (protocol, sum) => {
         const ids = protocol.tables.map((_, index) => `n${index + 1}`)
         const modes = always(

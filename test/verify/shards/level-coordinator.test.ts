@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { always, verify } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { cases } from '../../cases.ts'
@@ -8,8 +8,8 @@ import { referenceSearch } from '../reference-search.ts'
 describe('breadth-first search', () => {
   it('visits exactly the states of the reference search, in every kind of network', {
     tags: 'slow',
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(randomProtocol, (protocol) => {
         const expected = referenceSearch(protocol, 500)
         fc.pre(expected !== null)
@@ -51,9 +51,9 @@ describe('breadth-first search', () => {
   it.each(['idle', 'unheard'] as const)(
     'gives the same verdict and reaches the same node states with the reduction %s',
     { tags: 'slow' },
-    (reduction) => {
+    async (reduction) => {
       let cuts = 0
-      fc.assert(
+      await fc.assert(
         fc.property(randomProtocol, fc.nat(4), fc.boolean(), (protocol, sum, other) => {
           const modes = always('not these modes', tableNode({ rows: [], fuel: 0 }), (states) => {
             return states.reduce((all, { mode }) => all + mode, 0) !== sum + 2

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { Frontier, frontierHeaderLength } from '../../../src/verify/order/frontier.ts'
 import { exportQueue, importQueues } from '../../../src/verify/shards/queue-snapshot.ts'
@@ -45,8 +45,8 @@ class FrontierFiller implements SuccessorVisitor {
   stayed(): void {}
 }
 
-it('queued states have the same meaning in a search with different ids', () => {
-  fc.assert(
+it('queued states have the same meaning in a search with different ids', async () => {
+  await fc.assert(
     fc.property(randomProtocol, (protocol) => {
       const model = createScenario(protocol)
       const [system, other] = [1, 2].map(

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   always,
   alwaysWithMemory,
@@ -116,10 +116,10 @@ function createModel(protocol: RandomProtocol, sum: number): Scenario {
 }
 
 describe('shards', () => {
-  it('give the same counts and findings regardless of their number', () => {
+  it('give the same counts and findings regardless of their number', async () => {
     // Under a state constraint, states are expanded one by one.
     const some = fc.constantFrom<VerifyBounds>({ states: 2_000, within: () => true }, { depth: 6 })
-    fc.assert(
+    await fc.assert(
       fc.property(randomProtocol, fc.nat(5), some, (protocol, sum, bounds) => {
         const one = createModel(protocol, sum)
         const alone = summarize(verify(one, { bounds }))
@@ -130,8 +130,8 @@ describe('shards', () => {
     )
   })
 
-  it('merge symmetric states', { tags: 'slow' }, () => {
-    fc.assert(
+  it('merge symmetric states', { tags: 'slow' }, async () => {
+    await fc.assert(
       fc.property(symmetricProtocol, fc.nat(2), (protocol, half) => {
         const one = createModel(protocol, 2 * half)
         const bounds = {
@@ -146,8 +146,8 @@ describe('shards', () => {
     )
   })
 
-  it('can be checkpointed at any moment, and resumed with any shard count', () => {
-    fc.assert(
+  it('can be checkpointed at any moment, and resumed with any shard count', async () => {
+    await fc.assert(
       fc.property(randomProtocol, fc.nat(5), fc.nat(4), (protocol, sum, every) => {
         const one = createModel(protocol, sum)
         const bounds = { states: 1_000 }
@@ -158,9 +158,11 @@ describe('shards', () => {
     )
   })
 
-  it('keep their sleep sets across a checkpoint, and save as many steps', { tags: 'slow' }, () => {
+  it('keep their sleep sets across a checkpoint, and save as many steps', {
+    tags: 'slow',
+  }, async () => {
     let saved = 0
-    fc.assert(
+    await fc.assert(
       fc.property(failingProtocol, fc.nat(5), fc.nat(4), (protocol, sum, every) => {
         const one = createModel(protocol, sum)
         const bounds = { states: 1_000 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { always, sometimes } from 'lightcone'
 import { expect, it } from 'vitest'
 import { Frontier } from '../../../src/verify/order/frontier.ts'
@@ -21,8 +21,8 @@ const modes = always('one mode', tables, (states) =>
 )
 const kept = sometimes('all keep', tables, (states) => states.every((state) => state.kept === 1))
 
-it('checking states in a batch gives the same findings as checking them one by one', () => {
-  fc.assert(
+it('checking states in a batch gives the same findings as checking them one by one', async () => {
+  await fc.assert(
     fc.property(randomProtocol, (protocol) => {
       const scenario = createScenario(protocol, { holds: [modes], reaches: [kept] })
       const model = new CheckedModel({ scenario, bounds: scenario.verify!, operations: {} }, {})

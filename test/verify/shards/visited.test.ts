@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { sharedMemory } from '../../../src/runner/verify/shard-link.ts'
 import { isFingerprintLess } from '../../../src/verify/order/fingerprints.ts'
@@ -23,8 +23,8 @@ const fingerprint = fc.record({ high: half, low: half })
 /** Steps from the states of one depth, by index, to fingerprints of the next. */
 const steps = fc.array(fc.tuple(fc.nat({ max: 4 }), fingerprint), { minLength: 1, maxLength: 40 })
 
-it('keeps the parent with the least fingerprint, for any batch size', () => {
-  fc.assert(
+it('keeps the parent with the least fingerprint, for any batch size', async () => {
+  await fc.assert(
     fc.property(
       fc.uniqueArray(fingerprint, {
         minLength: 5,

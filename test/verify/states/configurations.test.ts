@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { cluster } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { Configurations } from '../../../src/verify/states/configurations.ts'
@@ -37,8 +37,8 @@ const messages = fc.array(fc.tuple(fc.constantFrom(1, 2), fc.integer({ min: 0, m
 })
 
 describe('a node configuration', () => {
-  it('has one id regardless of arrival order in an unordered network', () => {
-    fc.assert(
+  it('has one id regardless of arrival order in an unordered network', async () => {
+    await fc.assert(
       fc.property(
         messages.chain((sent) =>
           fc.tuple(fc.constant(sent), fc.shuffledSubarray(sent, { minLength: sent.length })),
@@ -56,8 +56,8 @@ describe('a node configuration', () => {
     )
   })
 
-  it('keeps each link in order in an ordered network, and delivers from its head', () => {
-    fc.assert(
+  it('keeps each link in order in an ordered network, and delivers from its head', async () => {
+    await fc.assert(
       fc.property(messages, (sent) => {
         const { configurations, all, envelope, addMessage, empty } = setUp('ordered')
         const full = sent.reduce(addMessage, empty)
@@ -70,8 +70,8 @@ describe('a node configuration', () => {
     )
   })
 
-  it('has a hash that is independent of how it was built', () => {
-    fc.assert(
+  it('has a hash that is independent of how it was built', async () => {
+    await fc.assert(
       fc.property(messages, fc.constantFrom('unordered', 'set', 'ordered'), (sent, network) => {
         const { local, configurations, all, addMessage, empty } = setUp(network as 'set')
         const one = sent.reduce(addMessage, empty)

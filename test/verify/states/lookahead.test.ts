@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { alwaysWithMemory } from 'lightcone'
 import { expect, it } from 'vitest'
 import { Frontier } from '../../../src/verify/order/frontier.ts'
@@ -50,8 +50,8 @@ function toKey(vector: Int32Array, high: number, low: number): Found {
 
 it('predicts the successors and fingerprints of a batch, and the successor count of each state', {
   tags: 'slow',
-}, () => {
-  fc.assert(
+}, async () => {
+  await fc.assert(
     fc.property(randomProtocol, fc.boolean(), (protocol, isCached) => {
       const model = createScenario(protocol)
       const system = new TransitionSystem(
@@ -128,7 +128,7 @@ it('predicts the successors and fingerprints of a batch, and the successor count
 
 it('predicts the canonical fingerprint that symmetry computes from the whole successor', {
   tags: 'slow',
-}, () => {
+}, async () => {
   const lastMode = alwaysWithMemory(
     'last mode',
     tableNode({ rows: [], fuel: 0 }),
@@ -136,7 +136,7 @@ it('predicts the canonical fingerprint that symmetry computes from the whole suc
     (memory, { mode }, { id }) => Boolean(mode === 0 || Object.assign(memory, { mode, node: id })),
   )
   let renamedCount = 0
-  fc.assert(
+  await fc.assert(
     fc.property(symmetricProtocol, (protocol) => {
       const model = createScenario(protocol, { holds: [lastMode] })
       const bounds = { ...model.verify, symmetry: [Object.keys(model.nodes)] }

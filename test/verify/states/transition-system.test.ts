@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { scenario, seconds, type TransactionManager, verify } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import type { NextState, SuccessorVisitor } from '../../../src/verify/states/next-state.ts'
@@ -121,8 +121,8 @@ class SuccessorRecorder implements SuccessorVisitor {
 }
 
 describe('the steps from a state', () => {
-  it('are the same from expand and expandByNode, with correct fingerprints', () => {
-    fc.assert(
+  it('are the same from expand and expandByNode, with correct fingerprints', async () => {
+    await fc.assert(
       fc.property(randomProtocol, fc.infiniteStream(fc.nat()), (protocol, choices) => {
         const model = createScenario(protocol)
         const system = new TransitionSystem(

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { recordRun } from '../../../src/explore/recording/recording.ts'
 import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
@@ -18,9 +18,9 @@ it.each(['time', 'order'] as const)(
   },
 )
 
-it.each(['time', 'order'] as const)('the %s axis finds an entry at its position', (kind) => {
+it.each(['time', 'order'] as const)('the %s axis finds an entry at its position', async (kind) => {
   const axis = new Axis(timeline, kind)
-  fc.assert(
+  await fc.assert(
     fc.property(anEntry, (entry) => {
       const position = axis.entryPosition(entry)
       expect(axis.entryPosition(axis.entryAt(position))).toBe(position)
@@ -31,10 +31,10 @@ it.each(['time', 'order'] as const)('the %s axis finds an entry at its position'
   )
 })
 
-it('the order axis spaces steps evenly and round-trips times', () => {
+it('the order axis spaces steps evenly and round-trips times', async () => {
   const axis = new Axis(timeline, 'order')
   expect(axis.entryPosition(timeline.length - 1)).toBe(timeline.recording.steps.length - 1)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(timeline.end), (time) => {
       expect(Math.abs(axis.timeAt(axis.timePosition(time)) - time)).toBeLessThanOrEqual(1)
     }),

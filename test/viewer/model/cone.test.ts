@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { recordRun } from '../../../src/explore/recording/recording.ts'
 import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
@@ -11,8 +11,8 @@ import { cases } from '../../cases.ts'
 const timeline = new Timeline(recordRun(rumourWorld, planOf(rumourWorld, 1)))
 const anEntry = fc.nat(timeline.length - 1)
 
-it("is symmetric: b is in a's past exactly if a is in b's future", () => {
-  fc.assert(
+it("is symmetric: b is in a's past exactly if a is in b's future", async () => {
+  await fc.assert(
     fc.property(anEntry, anEntry, (a, b) => {
       expect(computeCone(timeline, a)[b] === ConeRelation.past).toBe(
         computeCone(timeline, b)[a] === ConeRelation.future,
@@ -22,8 +22,8 @@ it("is symmetric: b is in a's past exactly if a is in b's future", () => {
   )
 })
 
-it('puts the past before the selected event and the future after it', () => {
-  fc.assert(
+it('puts the past before the selected event and the future after it', async () => {
+  await fc.assert(
     fc.property(anEntry, (selected) => {
       for (const [entry, relation] of computeCone(timeline, selected).entries()) {
         if (relation === ConeRelation.past) expect(entry).toBeLessThan(selected)

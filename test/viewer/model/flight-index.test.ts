@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { recordRun } from '../../../src/explore/recording/recording.ts'
 import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
@@ -12,9 +12,9 @@ const flights = reconstructFlights(timeline)
 const index = createFlightIndex(flights)
 const aTime = fc.nat(timeline.end)
 
-it('finds the same messages as a linear scan', () => {
+it('finds the same messages as a linear scan', async () => {
   expect(flights.length).toBeGreaterThan(300)
-  fc.assert(
+  await fc.assert(
     fc.property(aTime, aTime, (a, b) => {
       const [from, to] = [Math.min(a, b), Math.max(a, b)]
       expect(index.between(from, to)).toEqual(

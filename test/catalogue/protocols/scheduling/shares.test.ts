@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   type Claim,
   dominantResourceShares,
@@ -38,12 +38,12 @@ it('DRF divides 9 CPUs and 18 GB into three tasks of ⟨1, 4⟩ and two of ⟨3,
   ).toEqual([expect.closeTo(3), expect.closeTo(2)])
 })
 
-it('DRF has the sharing incentive, and is envy-free, Pareto efficient and strategy-proof', () => {
+it('DRF has the sharing incentive, and is envy-free, Pareto efficient and strategy-proof', async () => {
   const resources = fc.record({
     cpus: fc.integer({ min: 1, max: 50 }),
     memory: fc.integer({ min: 1, max: 50 }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(
       resources,
       resources,

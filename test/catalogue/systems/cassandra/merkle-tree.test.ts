@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import {
   buildMerkleTree,
@@ -11,8 +11,8 @@ const digests = fc.dictionary(fc.string({ maxLength: 2 }), fc.integer({ min: 1, 
   maxKeys: 20,
 })
 
-it('finds the leaves of the rows that differ, and no others', () => {
-  fc.assert(
+it('finds the leaves of the rows that differ, and no others', async () => {
+  await fc.assert(
     fc.property(digests, digests, (some, others) => {
       const a = { ...some, ...others }
       const keys = new Set([...Object.keys(a), ...Object.keys(some)])

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import {
   createUpdate,
@@ -21,8 +21,8 @@ const writes = fc.array(fc.oneof(update, deletion), { maxLength: 6 })
 
 const all = (rows: readonly Row[]) => rows.reduce(mergeRows, emptyRow)
 
-it('merging writes is commutative and idempotent', () => {
-  fc.assert(
+it('merging writes is commutative and idempotent', async () => {
+  await fc.assert(
     fc.property(
       writes.chain((rows) =>
         fc.tuple(fc.constant(rows), fc.shuffledSubarray(rows, { minLength: rows.length })),

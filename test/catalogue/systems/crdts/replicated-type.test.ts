@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   gCounter,
@@ -47,8 +47,8 @@ describe.each(types.map(([type, update]) => [type.name, type, update] as const))
 
     it('matches its specification, evaluated in one batch or incrementally', {
       tags: 'slow',
-    }, () => {
-      fc.assert(
+    }, async () => {
+      await fc.assert(
         fc.property(
           fc.array(fc.tuple(fc.nat(2), fc.nat(2), fc.nat(5), update), { size: 'medium' }),
           (steps) => {
@@ -79,8 +79,8 @@ describe.each(types.map(([type, update]) => [type.name, type, update] as const))
       )
     })
 
-    it('merging is commutative, associative and idempotent', () => {
-      fc.assert(
+    it('merging is commutative, associative and idempotent', async () => {
+      await fc.assert(
         fc.property(states, ([a, b, c]) => {
           expect(valueIn(a, b)).toEqual(valueIn(b, a))
           expect(valueIn(type.merge(a, b), c)).toEqual(valueIn(a, type.merge(b, c)))

@@ -1,6 +1,6 @@
 // For random runs, the order, outcome and mark of each row agree with a separate trace of the run.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   at,
   cluster,

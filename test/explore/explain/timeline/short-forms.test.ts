@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import {
   createShortener,
@@ -27,7 +27,7 @@ it.each([
   expect(shortenAll([text])).toEqual([text])
 })
 
-it('values that differ never look equal', () => {
+it('values that differ never look equal', async () => {
   const base = '3eb6a1f0-1111-4222-8333-444455556666'
   const time = fc.integer({ min: epoch + 995, max: epoch + 1_005 })
   const value = fc.oneof(
@@ -36,7 +36,7 @@ it('values that differ never look equal', () => {
     time.map(String),
     time.map((each) => new Date(each).toISOString()),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(value), (values) => {
       expect(new Set(shortenAll(values)).size).toBe(values.length)
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   splitStringChange,
@@ -24,10 +24,10 @@ describe('a long string that changes', () => {
     expect(parts.map(({ after }) => format(after))).toEqual(['"\\xd8"', '"\\0{3}\\x01"'])
   })
 
-  it('can be restored from its parts', () => {
+  it('can be restored from its parts', async () => {
     const piece = fc.string({ unit: fc.constantFrom('a', 'b', ' ', '.'), maxLength: 30 })
     const pieces = fc.array(fc.tuple(piece, fc.option(piece, { freq: 2 })), { minLength: 6 })
-    fc.assert(
+    await fc.assert(
       fc.property(pieces, (all) => {
         const before = all.map(([old]) => old).join('')
         const after = all.map(([old, changed], index) => (index % 3 ? old : (changed ?? old)))

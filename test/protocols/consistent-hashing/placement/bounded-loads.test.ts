@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   type BoundedLoads,
@@ -19,8 +19,8 @@ function moved(before: BoundedLoads, after: BoundedLoads): number {
   return stayed.filter((key) => before.place(key, 1)[0] !== after.place(key, 1)[0]).length
 }
 
-test('no node is the primary of more than ⌈c·m/n⌉ keys', () => {
-  fc.assert(
+test('no node is the primary of more than ⌈c·m/n⌉ keys', async () => {
+  await fc.assert(
     fc.property(
       memberships(8, { weighted: false }),
       keySets(97),
@@ -35,8 +35,8 @@ test('no node is the primary of more than ⌈c·m/n⌉ keys', () => {
   )
 })
 
-test('with weights no node has more than ⌈c·m·w/W⌉', () => {
-  fc.assert(
+test('with weights no node has more than ⌈c·m·w/W⌉', async () => {
+  await fc.assert(
     fc.property(
       memberships(8, { weighted: true }),
       keySets(60),
@@ -89,8 +89,8 @@ test('a key whose node is full goes clockwise to the first node with room', () =
   expect(passed.length).toBeGreaterThan(0)
 })
 
-test('the order of insertions does not matter', () => {
-  fc.assert(
+test('the order of insertions does not matter', async () => {
+  await fc.assert(
     fc.property(keySets(20), balance, (someKeys, c) => {
       const options = { balance: c, virtualNodes: 2 }
       const atOnce = boundedLoads(nodes(4), someKeys, options)

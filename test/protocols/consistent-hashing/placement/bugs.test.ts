@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   type PlacementBug,
@@ -45,8 +45,8 @@ function build(bug: PlacementBug | null): PlacementFactory {
 describe.each(Object.keys(placementBugs) as PlacementBug[])('%s', (bug) => {
   const { violates, id } = placementBugs[bug]
 
-  test(`${id} violates '${violates}' whatever the members`, () => {
-    fc.assert(
+  test(`${id} violates '${violates}' whatever the members`, async () => {
+    await fc.assert(
       fc.property(members, (some) => {
         expect(checks[violates]!(build(bug), some, keys(600))).toEqual(expect.any(String))
       }),
@@ -61,8 +61,8 @@ describe.each(Object.keys(placementBugs) as PlacementBug[])('%s', (bug) => {
   })
 })
 
-test('the correct twin violates none of them', { tags: 'slow' }, () => {
-  fc.assert(
+test('the correct twin violates none of them', { tags: 'slow' }, async () => {
+  await fc.assert(
     fc.property(members, (some) => {
       for (const check of Object.values(checks))
         expect(check(build(null), some, keys(600))).toBeNull()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { hashRing } from '../../../../src/protocols/consistent-hashing/placement/hash-ring.ts'
 import type { RingPlacement } from '../../../../src/protocols/consistent-hashing/placement/ring.ts'
@@ -61,8 +61,8 @@ test('the number of virtual nodes is rounded to the nearest', () => {
   expect([0.06, 0.24, 0.25, 0.34, 0.36].map(count)).toEqual([1, 2, 3, 3, 4])
 })
 
-test('ranges cover the ring without gaps or overlap, and agree with `placeAt`', () => {
-  fc.assert(
+test('ranges cover the ring without gaps or overlap, and agree with `placeAt`', async () => {
+  await fc.assert(
     fc.property(
       memberships(6, { weighted: true }),
       fc.integer({ min: 1, max: 4 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { jump, jumpHash } from '../../../../src/protocols/consistent-hashing/placement/jump.ts'
 import { loadsOf } from '../../../../src/protocols/consistent-hashing/placement/properties.ts'
@@ -18,7 +18,7 @@ test('jump hash gives the known buckets', () => {
   expect(jumpHash(2n, 100_001)).toBe(80343)
 })
 
-test('jump hash is the generator of the paper in 64-bit integers', () => {
+test('jump hash is the generator of the paper in 64-bit integers', async () => {
   const reference = (key: bigint, count: number): number => {
     let bucket = -1
     let next = 0
@@ -29,7 +29,7 @@ test('jump hash is the generator of the paper in 64-bit integers', () => {
     }
     return bucket
   }
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),
       fc.integer({ min: 1, max: 1e9 }),
@@ -40,8 +40,8 @@ test('jump hash is the generator of the paper in 64-bit integers', () => {
   )
 })
 
-test('adding a bucket moves a key to it or not at all', () => {
-  fc.assert(
+test('adding a bucket moves a key to it or not at all', async () => {
+  await fc.assert(
     fc.property(
       fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),
       fc.integer({ min: 1, max: 1000 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { kafkaPartition } from '../../../../src/protocols/consistent-hashing/placement/kafka-partitioner.ts'
 
@@ -8,8 +8,8 @@ test('the partition is the lower 31 bits of murmur2 modulo the number of partiti
   expect(kafkaPartition('foobar', 7)).toBe((-790332482 & 0x7fffffff) % 7)
 })
 
-test('every key has a partition', () => {
-  fc.assert(
+test('every key has a partition', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: 'binary' }),
       fc.integer({ min: 1, max: 100 }),

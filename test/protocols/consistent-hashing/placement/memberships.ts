@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { boundedLoads } from '../../../../src/protocols/consistent-hashing/placement/bounded-loads.ts'
 import { hashRing } from '../../../../src/protocols/consistent-hashing/placement/hash-ring.ts'
 import { jump } from '../../../../src/protocols/consistent-hashing/placement/jump.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   loadSpread,
@@ -12,8 +12,8 @@ import { algorithms, keySets, keys, memberships, nodes } from './memberships.ts'
 const replicas = fc.integer({ min: 1, max: 5 })
 
 describe.each(Object.entries(algorithms))('%s', (algorithm, { build, weighted }) => {
-  test('same members, same placement', { tags: 'slow' }, () => {
-    fc.assert(
+  test('same members, same placement', { tags: 'slow' }, async () => {
+    await fc.assert(
       fc.property(
         memberships(8, { weighted }),
         keySets(30),
@@ -34,8 +34,8 @@ describe.each(Object.entries(algorithms))('%s', (algorithm, { build, weighted })
     expect(Object.values(used).filter((value) => ArrayBuffer.isView(value))).toEqual([])
   })
 
-  test('replication factor: replicas are distinct members, as many as asked for or as there are', () => {
-    fc.assert(
+  test('replication factor: replicas are distinct members, as many as asked for or as there are', async () => {
+    await fc.assert(
       fc.property(
         memberships(8, { weighted }),
         keySets(30),
@@ -48,8 +48,8 @@ describe.each(Object.entries(algorithms))('%s', (algorithm, { build, weighted })
     )
   })
 
-  test('a shorter list of replicas is a prefix of a longer one', () => {
-    fc.assert(
+  test('a shorter list of replicas is a prefix of a longer one', async () => {
+    await fc.assert(
       fc.property(
         memberships(8, { weighted }),
         keySets(10),
@@ -133,8 +133,8 @@ test('algorithms without weight support reject weights', () => {
 describe.each(Object.entries(algorithms).filter(([name]) => name !== 'bounded-loads'))(
   '%s over many keys',
   (_, { build, weighted }) => {
-    test("load spread: no node is the primary of more keys than the algorithm's published bound allows", () => {
-      fc.assert(
+    test("load spread: no node is the primary of more keys than the algorithm's published bound allows", async () => {
+      await fc.assert(
         fc.property(memberships(10, { weighted }), keySets(2_000), (members, someKeys) => {
           expect(loadSpread(build(members), someKeys)).toBeNull()
         }),

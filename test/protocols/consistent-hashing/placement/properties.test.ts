@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { placementBugs } from '../../../../src/protocols/consistent-hashing/placement/bugs.ts'
 import { hashRing } from '../../../../src/protocols/consistent-hashing/placement/hash-ring.ts'
@@ -35,8 +35,8 @@ function createJoinPair(
 }
 
 describe.each(['ring', 'rendezvous'])('%s', (name) => {
-  test('monotonicity: a join or leave moves no key between two nodes that stay (Karger et al. 1997, §4)', () => {
-    fc.assert(
+  test('monotonicity: a join or leave moves no key between two nodes that stay (Karger et al. 1997, §4)', async () => {
+    await fc.assert(
       fc.property(
         memberships(9, { weighted: true }),
         keySets(200),
@@ -50,8 +50,8 @@ describe.each(['ring', 'rendezvous'])('%s', (name) => {
     )
   })
 
-  test('monotonicity holds when several nodes leave and join at once', () => {
-    fc.assert(
+  test('monotonicity holds when several nodes leave and join at once', async () => {
+    await fc.assert(
       fc.property(
         memberships(10, { weighted: true }),
         keySets(100),
@@ -66,8 +66,8 @@ describe.each(['ring', 'rendezvous'])('%s', (name) => {
     )
   })
 
-  test('bounded movement: a join or leave moves about K/n of the keys', () => {
-    fc.assert(
+  test('bounded movement: a join or leave moves about K/n of the keys', async () => {
+    await fc.assert(
       fc.property(memberships(9, { weighted: true }), keySets(1_000), (members, someKeys) => {
         const [without, withMember] = createJoinPair(name, members, members[0]!)
         if (without.nodes.length === 0) return
@@ -80,8 +80,8 @@ describe.each(['ring', 'rendezvous'])('%s', (name) => {
 })
 
 describe('ketama', () => {
-  test('with equal weights it is monotone', () => {
-    fc.assert(
+  test('with equal weights it is monotone', async () => {
+    await fc.assert(
       fc.property(
         memberships(6, { weighted: false }),
         keySets(100),
@@ -104,8 +104,8 @@ describe('ketama', () => {
 })
 
 describe('jump', () => {
-  test('monotone when the last bucket in order joins or leaves, replicas included', () => {
-    fc.assert(
+  test('monotone when the last bucket in order joins or leaves, replicas included', async () => {
+    await fc.assert(
       fc.property(
         memberships(9, { weighted: false }),
         keySets(200),

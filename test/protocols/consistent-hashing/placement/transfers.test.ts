@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { hashRing } from '../../../../src/protocols/consistent-hashing/placement/hash-ring.ts'
 import { ketama } from '../../../../src/protocols/consistent-hashing/placement/ketama.ts'
@@ -17,8 +17,8 @@ function createRing(members: Parameters<typeof hashRing>[0]): RingPlacement {
   return hashRing(members, { virtualNodes: 8 })
 }
 
-test('transfers name exactly the keys whose nodes change, with the nodes before and after', () => {
-  fc.assert(
+test('transfers name exactly the keys whose nodes change, with the nodes before and after', async () => {
+  await fc.assert(
     fc.property(
       memberships(8, { weighted: true }),
       replicas,
@@ -69,8 +69,8 @@ test("with one replica, a join transfers exactly the new node's ranges to it", (
   expect(length(changes)).toBe(length(rangesOwnedBy(after, 'n3')))
 })
 
-test('a node holds the ranges it owns, and those it replicates', () => {
-  fc.assert(
+test('a node holds the ranges it owns, and those it replicates', async () => {
+  await fc.assert(
     fc.property(
       memberships(6, { weighted: true }),
       replicas,

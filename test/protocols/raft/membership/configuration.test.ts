@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   type Configuration,
@@ -103,8 +103,8 @@ test('any leader completes a joint configuration, whether or not it began it (§
 for (const change of ['joint', 'single-server'] as const)
   test(`${change}: any change arrives, and any majorities before and after a step overlap (§6; dissertation §4.1)`, {
     tags: 'slow',
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(someServers, someServers, (from, to) => {
         const passed = listTransitions(from, to, change)
         expect(hasExactMembers(passed.at(-1)!, to)).toBe(true)

@@ -69,8 +69,8 @@ it('a history in EDN is read back as the same history as one in JSON', () => {
   expect(read[2]!.output).toBe('a "b"\n')
 })
 
-it('every JSON value round-trips through EDN', { tags: 'slow' }, () => {
-  fc.assert(
+it('every JSON value round-trips through EDN', { tags: 'slow' }, async () => {
+  await fc.assert(
     fc.property(fc.jsonValue({ noUnicodeString: false }), fc.string(), (value, f) => {
       const operation = { process: 'a', input: { f, value }, outcome: 'indeterminate' } as const
       const [line] = ednLinesOf([{ ...operation, invoked: 0, returned: null }])
@@ -80,9 +80,9 @@ it('every JSON value round-trips through EDN', { tags: 'slow' }, () => {
   )
 })
 
-it('an independent EDN parser reads the same values', { tags: 'slow' }, () => {
+it('an independent EDN parser reads the same values', { tags: 'slow' }, async () => {
   const plain = { mapAs: 'object', listAs: 'array', setAs: 'array', keywordAs: 'string' } as const
-  fc.assert(
+  await fc.assert(
     fc.property(fc.jsonValue({ noUnicodeString: false }), (value) => {
       const operation = {
         process: 'a',

@@ -101,7 +101,7 @@ describe('an EDN text', () => {
     expect(reader.finish()).toEqual([])
   })
 
-  it('parses the same for any chunk size', () => {
+  it('parses the same for any chunk size', async () => {
     const value: fc.Arbitrary<string> = fc.letrec<{ value: string }>((tie) => ({
       value: fc.oneof(
         { maxDepth: 3 },
@@ -114,7 +114,7 @@ describe('an EDN text', () => {
           .map((list) => `{${list.map((v, i) => `:k${i} ${v}`).join(', ')}}`),
       ),
     })).value
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(value, { maxLength: 6 }),
         fc.integer({ min: 1, max: 9 }),
@@ -127,8 +127,8 @@ describe('an EDN text', () => {
     )
   })
 
-  it('reads every JSON value, commas and colons replaced', { tags: 'slow' }, () => {
-    fc.assert(
+  it('reads every JSON value, commas and colons replaced', { tags: 'slow' }, async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ noUnicodeString: false }), (value) => {
         const edn = (each: unknown): string => {
           if (Array.isArray(each)) return `[${each.map(edn).join(' ')}]`

@@ -43,8 +43,8 @@ const histories: fc.Arbitrary<History> = fc
   })
 
 describe('a history written as JSON lines', () => {
-  it('round-trips, with its processes numbered', () => {
-    fc.assert(
+  it('round-trips, with its processes numbered', async () => {
+    await fc.assert(
       fc.property(histories, (history) => {
         const numbers = new Map<string, string>()
         for (const { process } of history)

@@ -47,8 +47,8 @@ describe('a JSON text', () => {
     expect(() => parseInChunks(text)).toThrow(message)
   })
 
-  it('parses the same for any chunk size', () => {
-    fc.assert(
+  it('parses the same for any chunk size', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.dictionary(fc.string(), fc.jsonValue()), { maxLength: 5 }),
         fc.integer({ min: 1, max: 7 }),

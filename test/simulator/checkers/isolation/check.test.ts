@@ -34,8 +34,8 @@ function collectAnomalies(
 }
 
 describe.each(checkers)('a database of %s', (data, check) => {
-  it('that runs transactions one at a time is valid at every level', () => {
-    fc.assert(
+  it('that runs transactions one at a time is valid at every level', async () => {
+    await fc.assert(
       fc.property(plans, (plan) => {
         const result = check(runDatabase(plan, data, 'serial'), { level: 'strict-serializable' })
         expect(result.anomalies).toEqual([])
@@ -48,8 +48,8 @@ describe.each(checkers)('a database of %s', (data, check) => {
 
   it('of snapshot isolation is valid at strong snapshot isolation and shows only write skew', {
     tags: 'slow',
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(plans, (plan) => {
         const history = runDatabase(plan, data, 'snapshot isolation')
         const result = check(history, { level: 'strict-serializable' })
@@ -65,8 +65,8 @@ describe.each(checkers)('a database of %s', (data, check) => {
 
   it('at read committed is valid at strong read committed and shows only the allowed anomalies', {
     tags: 'slow',
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(plans, (plan) => {
         const history = runDatabase(plan, data, 'read committed')
         const result = check(history, { level: 'strong-read-committed' })
@@ -152,8 +152,8 @@ describe('the verdict', () => {
     expect(result.anomalies.filter(({ name }) => name === 'G1a')).toHaveLength(2)
   })
 
-  it('rules out the same models with a small budget, though with longer cycles', () => {
-    fc.assert(
+  it('rules out the same models with a small budget, though with longer cycles', async () => {
+    await fc.assert(
       fc.property(
         plans,
         fc.constantFrom<Isolation>('snapshot isolation', 'read committed'),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { checkLinearizability } from '../../../../src/simulator/checkers/linearizability/check.ts'
 import { impossible } from '../../../../src/simulator/checkers/linearizability/model.ts'
@@ -11,9 +11,9 @@ describe.each(subjects)('$name', (subject) => {
 
   test('the verdict matches the definition on histories with corrupted outputs', {
     tags: 'slow',
-  }, () => {
+  }, async () => {
     const seen = { linearizable: 0, 'not-linearizable': 0, unknown: 0 }
-    fc.assert(
+    await fc.assert(
       fc.property(histories(subject, { most: 7, lies: true }), (history) => {
         const { verdict } = checkLinearizability(history, model, { explain: false })
         seen[verdict]++
@@ -26,8 +26,8 @@ describe.each(subjects)('$name', (subject) => {
     expect(seen.unknown).toBe(0)
   })
 
-  test('a history of a real object is linearizable, and the witness is a linearization', () => {
-    fc.assert(
+  test('a history of a real object is linearizable, and the witness is a linearization', async () => {
+    await fc.assert(
       fc.property(histories(subject, { most: 25, lies: false }), (history) => {
         const result = checkLinearizability(history, model, { witness: true })
         if (result.verdict !== 'linearizable') throw new Error(result.verdict)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Operation } from '../../../../src/simulator/checkers/history.ts'
 import { checkLinearizability } from '../../../../src/simulator/checkers/linearizability/check.ts'
@@ -67,14 +67,14 @@ describe.each(Object.entries(containers))(
       expect(JSON.stringify(result)).not.toContain('identity')
     })
 
-    test('the verdict matches the definition', () => {
+    test('the verdict matches the definition', async () => {
       const call = fc.tuple(
         fc.constantFrom('put', 'put', 'has'),
         fc.constantFrom(...'abc'),
         fc.boolean(),
       )
       const round = fc.array(call, { minLength: 1, maxLength: 3 })
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(round, { minLength: 3, maxLength: 5 }), (rounds) => {
           const history = createHistory(...(rounds as Call[][]))
           expect(checkLinearizability(history, model).verdict).toBe(

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   casRegisterModel,
   checkLinearizability,
@@ -86,18 +86,21 @@ test('a copy may inherit its members', () => {
   expect(isLinearizable(model, ['enqueue', 1], ['dequeue', undefined, 1])).toBe(false)
 })
 
-test.for(subjects)('a copy of $name with the same behaviour has the same verdicts', (subject) => {
-  const { model } = subject
-  const copy = { ...model, step: (...step) => model.step(...step) }
-  const check = (history, each) => checkLinearizability(history, each, { explain: false }).verdict
-  fc.assert(
-    fc.property(
-      histories(subject, { most: 7, lies: true }),
-      (history) => check(history, copy) === check(history, model),
-    ),
-    { numRuns: cases(100) },
-  )
-})
+test.for(subjects)(
+  'a copy of $name with the same behaviour has the same verdicts',
+  async (subject) => {
+    const { model } = subject
+    const copy = { ...model, step: (...step) => model.step(...step) }
+    const check = (history, each) => checkLinearizability(history, each, { explain: false }).verdict
+    await fc.assert(
+      fc.property(
+        histories(subject, { most: 7, lies: true }),
+        (history) => check(history, copy) === check(history, model),
+      ),
+      { numRuns: cases(100) },
+    )
+  },
+)
 
 test('a copy that accepts the order of its original needs no search', () => {
   const base = queueModel()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Operation, Outcome } from '../../../../src/simulator/checkers/history.ts'
 import type { Model } from '../../../../src/simulator/checkers/linearizability/model.ts'
 import {

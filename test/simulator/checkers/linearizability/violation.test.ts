@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Operation } from '../../../../src/simulator/checkers/history.ts'
 import { checkLinearizability } from '../../../../src/simulator/checkers/linearizability/check.ts'
@@ -19,9 +19,9 @@ describe.each(subjects)('$name', (subject) => {
 
   test('a violation has a correct minimal history, stuck operation and partial linearizations', {
     tags: 'slow',
-  }, () => {
+  }, async () => {
     let violations = 0
-    fc.assert(
+    await fc.assert(
       fc.property(histories(subject, { most: 7, lies: true }), (history) => {
         const result = checkLinearizability(history, model)
         if (result.verdict !== 'not-linearizable') return

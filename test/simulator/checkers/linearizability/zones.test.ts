@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Operation } from '../../../../src/simulator/checkers/history.ts'
 import { LinearizationSearch } from '../../../../src/simulator/checkers/linearizability/search.ts'
@@ -52,10 +52,10 @@ const histories: fc.Arbitrary<Operation[]> = fc
 
 test('zones agree with the search when written values are unique (Gibbons & Korach 1997, §4)', {
   tags: 'slow',
-}, () => {
+}, async () => {
   const seen = { linearizable: 0, stuck: 0, unknown: 0 }
   const model = casRegister()
-  fc.assert(
+  await fc.assert(
     fc.property(histories, (history) => {
       const [timeline] = splitIntoTimelines(history as never, model)
       if (timeline === undefined) return

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Operation } from '../../../../src/simulator/checkers/history.ts'
 import { checkLinearizability } from '../../../../src/simulator/checkers/linearizability/check.ts'
@@ -60,10 +60,10 @@ const histories: fc.Arbitrary<QueueOperation[]> = fc
     return operations.sort((a, b) => a.invoked - b.invoked)
   })
 
-test('the queue decision procedure matches the definition for unique values, and gives a witness', () => {
+test('the queue decision procedure matches the definition for unique values, and gives a witness', async () => {
   const model = queue()
   const seen = { yes: 0, no: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(histories, (history) => {
       const settled = decideByOrder(history)!
       expect(settled.linearizable).toBe(isLinearizableByDefinition(history, model))
@@ -79,7 +79,7 @@ test('the queue decision procedure matches the definition for unique values, and
 
 test('the dequeues of a drain are linearized in order, regardless of interleaving', {
   tags: 'slow',
-}, () => {
+}, async () => {
   const seen = { yes: 0, no: 0 }
   const drains = fc.tuple(histories, fc.nat({ max: 4 })).map(([history, size]) => {
     const taken = history
@@ -97,7 +97,7 @@ test('the dequeues of a drain are linearized in order, regardless of interleavin
       })
       .sort((a, b) => a.invoked - b.invoked)
   })
-  fc.assert(
+  await fc.assert(
     fc.property(drains, (spread) => {
       const positions = spread.flatMap(({ invoked, returned }) =>
         returned === null ? invoked : [invoked, returned],

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   always,
   alwaysStep,
@@ -176,7 +176,7 @@ it.each([
   expect(simulate(subject, { seed: 1 }).verdict).toBe(verdict)
 })
 
-it('run and verify agree on random sequences of steps', { tags: 'slow' }, () => {
+it('run and verify agree on random sequences of steps', { tags: 'slow' }, async () => {
   const command = fc
     .tuple(
       fc.constantFrom('add', 'add', 'remove', 'serve', 'rest', 'advance', 'regress'),
@@ -186,7 +186,7 @@ it('run and verify agree on random sequences of steps', { tags: 'slow' }, () => 
   const step = fc
     .tuple(fc.constantFrom('n1', 'n2'), fc.array(command, { minLength: 1, maxLength: 3 }))
     .map(([node, commands]) => `${node} ${commands.join(', ')}`)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...Object.keys(properties)), fc.array(step), (name, steps) => {
       const [inRun, inSearch] = findViolations(name, steps)
       expect(inSearch).toBe(inRun)

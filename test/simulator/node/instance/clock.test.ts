@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../../../src/simulator/kernel/errors.ts'
 import { minutes, ms, seconds } from '../../../../src/simulator/kernel/time.ts'
@@ -13,9 +13,9 @@ const drift = fc.oneof(
 )
 
 describe('a clock', () => {
-  it('shows true time by default', () => {
+  it('shows true time by default', async () => {
     const clock = new NodeClock({})
-    fc.assert(
+    await fc.assert(
       fc.property(time, (now) => {
         expect(clock.read(now)).toBe(now)
         expect(clock.toTrueTime(now, 0)).toBe(now)
@@ -42,8 +42,8 @@ describe('a clock', () => {
     expect(clock.read(seconds(1))).toBe(-seconds(1))
   })
 
-  it('stays continuous when its drift changes', () => {
-    fc.assert(
+  it('stays continuous when its drift changes', async () => {
+    await fc.assert(
       fc.property(offset, drift, drift, time, time, (ahead, before, after, now, later) => {
         const clock = new NodeClock({ offset: ahead, drift: before })
         const shown = clock.read(now)
@@ -57,8 +57,8 @@ describe('a clock', () => {
     )
   })
 
-  it('never runs backwards', () => {
-    fc.assert(
+  it('never runs backwards', async () => {
+    await fc.assert(
       fc.property(offset, drift, time, fc.nat({ max: 10 }), (ahead, rate, now, step) => {
         const clock = new NodeClock({ offset: ahead, drift: rate })
         expect(clock.read(now + step)).toBeGreaterThanOrEqual(clock.read(now))
@@ -67,8 +67,8 @@ describe('a clock', () => {
     )
   })
 
-  it('converts local time to the earliest true time that is not in the past', () => {
-    fc.assert(
+  it('converts local time to the earliest true time that is not in the past', async () => {
+    await fc.assert(
       fc.property(
         offset,
         drift,

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Timers } from '../../../../src/simulator/node/instance/timers.ts'
 
@@ -127,7 +127,7 @@ describe('timers', () => {
     expect(driver.fired).toEqual([])
   })
 
-  it('behave like a table of deadlines under any sequence of calls', () => {
+  it('behave like a table of deadlines under any sequence of calls', async () => {
     const name = fc.constantFrom('election', 'retry')
     const key = fc.constantFrom('', 'a', 'b', 'c')
     const step = fc.oneof(
@@ -143,7 +143,7 @@ describe('timers', () => {
       pass?: number
       crash?: true
     }
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps: Step[]) => {
         const driver = new Driver()
         const deadlines = new Map<string, number>()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { deepFreeze } from '../../../../src/simulator/data/freeze.ts'
 import { createCorruptedCopy } from '../../../../src/simulator/simulation/faults/corruption.ts'
@@ -18,8 +18,8 @@ const message = fc.record({
 })
 
 describe('silent corruption', () => {
-  it('changes one field, and never the type', () => {
-    fc.assert(
+  it('changes one field, and never the type', async () => {
+    await fc.assert(
       fc.property(message, fc.integer({ min: 0, max: 4_294_967_295 }), (sent, bits) => {
         // As it is on the wire: −0 is 0 there.
         const before = JSON.parse(JSON.stringify(sent)) as typeof sent

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   at,
@@ -181,8 +181,8 @@ describe('a connection', () => {
 
   it('never delivers after a newer connection has started, under any faults', {
     tags: 'slow',
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         const setup = { alice: { again: true }, network: { loss: percent(5) } }
         const faults = [chaos({ every: ms(400) })]

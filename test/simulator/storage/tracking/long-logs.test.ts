@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   at,
@@ -86,8 +86,8 @@ const event = fc.record({
 })
 
 describe('a long log', () => {
-  it('counts as written exactly if its JSON has changed, and each snapshot keeps the JSON of its moment', () => {
-    fc.assert(
+  it('counts as written exactly if its JSON has changed, and each snapshot keeps the JSON of its moment', async () => {
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 20, size: 'max' }), (events) => {
         const node = new Node()
         const plain = new Node().state

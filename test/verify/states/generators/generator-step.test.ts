@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   always,
   at,
@@ -263,7 +263,7 @@ describe('random generators', () => {
 
   it('reach in a search whatever they reach in a run, with any reductions and threads', {
     tags: 'slow',
-  }, () => {
+  }, async () => {
     let found = 0
     const property = fc.property(steps, steps, fault, fc.nat(), (first, second, kind, seed) => {
       const parts = {
@@ -309,7 +309,7 @@ describe('random generators', () => {
       if (searches[0].verdict === 'violated') found++
     })
     const numRuns = cases(120, 10)
-    fc.assert(property, { numRuns })
+    await fc.assert(property, { numRuns })
     expect(found).toBeGreaterThan(numRuns / 2)
   })
 })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   always,
   constant,
@@ -71,8 +71,8 @@ function pair(a: WatcherOptions, b: WatcherOptions, parts: Partial<Scenario> = {
 describe('a search with a clock', () => {
   it('reaches every state of simulations in which all events are at whole ticks', {
     tags: 'slow',
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(watching, watching, ticks, ticks, (a, b, there, back) => {
         const known = new Set<string>()
         const model = pair(a, b)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   always,
   alwaysStep,
@@ -273,8 +273,8 @@ describe('a shared table that outcomes fill', () => {
 describe('random protocols with choices', { tags: 'slow' }, () => {
   const plain = { unheard: false, idle: false }
 
-  it('have the states of the reference search, in every order and with every reduction', () => {
-    fc.assert(
+  it('have the states of the reference search, in every order and with every reduction', async () => {
+    await fc.assert(
       fc.property(withChoices(randomProtocol), (protocol) => {
         const reference = referenceSearch(protocol, 300)
         fc.pre(reference !== null)
@@ -295,8 +295,8 @@ describe('random protocols with choices', { tags: 'slow' }, () => {
     )
   })
 
-  it('resume from a checkpoint', () => {
-    fc.assert(
+  it('resume from a checkpoint', async () => {
+    await fc.assert(
       fc.property(withChoices(randomProtocol), (protocol) => {
         const model = createScenario(protocol, { diagnostics: {} })
         const whole = verify(model, { bounds: { states: 500 } })
@@ -313,8 +313,8 @@ describe('random protocols with choices', { tags: 'slow' }, () => {
     )
   })
 
-  it('lose no state to symmetry', () => {
-    fc.assert(
+  it('lose no state to symmetry', async () => {
+    await fc.assert(
       fc.property(withChoices(symmetricProtocol), (protocol) => {
         const reference = referenceSearch(protocol, 300)
         fc.pre(reference !== null)
@@ -338,7 +338,7 @@ describe('random protocols with choices', { tags: 'slow' }, () => {
     )
   })
 
-  it('have counterexamples that replay', () => {
+  it('have counterexamples that replay', async () => {
     const holds = [
       alwaysStep(
         'keeps',
@@ -347,7 +347,7 @@ describe('random protocols with choices', { tags: 'slow' }, () => {
         (before, after) => after >= before,
       ),
     ]
-    fc.assert(
+    await fc.assert(
       fc.property(withChoices(randomProtocol), (protocol) => {
         const { violations, repeated } = verify(createScenario(protocol, { holds }), {
           bounds: { states: 500 },
@@ -359,8 +359,8 @@ describe('random protocols with choices', { tags: 'slow' }, () => {
     )
   })
 
-  it('have lassos as short as those found by brute force', () => {
-    fc.assert(
+  it('have lassos as short as those found by brute force', async () => {
+    await fc.assert(
       fc.property(withChoices(randomProtocol), fc.nat(3), (protocol, sum) => {
         const isGoal = (states) => states.reduce((total, { mode }) => total + mode, 0) === sum
         // The brute force knows nothing of timers that a bound blocks.
@@ -449,7 +449,7 @@ describe('choices with clocks, disks, connections and generators', { tags: 'slow
     'reach what all scripts together reach, by traces that replay: %s, %s',
     // The exhaustive mode makes 720 searches for each, which with broken connections take minutes.
     { timeout: 1_200_000 },
-    (name, kind) => {
+    async (name, kind) => {
       const { bounds, actions } = features[name]
       const node = kinds[kind]
       const action = fc.oneof(
@@ -460,7 +460,7 @@ describe('choices with clocks, disks, connections and generators', { tags: 'slow
         minLength: drawsPerNode,
         maxLength: drawsPerNode,
       })
-      fc.assert(
+      await fc.assert(
         fc.property(pairs, pairs, fc.nat(), (first, second, pick) => {
           const create = (scripts, fields = {}) => {
             const n1 = node({ pairs: first, script: scripts[0] })

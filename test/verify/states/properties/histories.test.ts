@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   checkLinearizability,
   defineNode,
@@ -24,8 +24,8 @@ const events = fc.array(
 )
 
 describe('model-checker histories', () => {
-  it('are linearizable exactly if the events in their real order are', () => {
-    fc.assert(
+  it('are linearizable exactly if the events in their real order are', async () => {
+    await fc.assert(
       fc.property(events, (all) => {
         const checked: History[] = []
         const note = (history: History): null => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   encodeUtf8,
@@ -10,12 +10,12 @@ function encoded(text: string): number[] {
   return [...utf8Bytes.subarray(0, length)]
 }
 
-test('encodes as TextEncoder does, lone surrogates included', () => {
+test('encodes as TextEncoder does, lone surrogates included', async () => {
   const unit = fc.oneof(
     fc.integer({ min: 0, max: 0xffff }),
     fc.integer({ min: 0xd7ff, max: 0xe000 }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(unit), (units) => {
       const text = String.fromCharCode(...units)
       expect(encoded(text)).toEqual([...new TextEncoder().encode(text)])

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Word64 } from '../../../../../src/protocols/consistent-hashing/placement/hashes/word64.ts'
 
@@ -27,8 +27,8 @@ function modulo64(value: bigint): bigint {
 
 test('sums, differences and products are those of the integers modulo 2^64', {
   tags: 'slow',
-}, () => {
-  fc.assert(
+}, async () => {
+  await fc.assert(
     fc.property(unsigned, unsigned, (a, b) => {
       expect(word(a).add(word(b)).toBigInt()).toBe(modulo64(a + b))
       expect(word(a).subtract(word(b)).toBigInt()).toBe(modulo64(a - b))
@@ -39,8 +39,8 @@ test('sums, differences and products are those of the integers modulo 2^64', {
   )
 })
 
-test('shifts and rotations are those of 64 bits', () => {
-  fc.assert(
+test('shifts and rotations are those of 64 bits', async () => {
+  await fc.assert(
     fc.property(unsigned, fc.integer({ min: 1, max: 63 }), (a, bits) => {
       const by = BigInt(bits)
       if (bits !== 32) {
@@ -54,8 +54,8 @@ test('shifts and rotations are those of 64 bits', () => {
   )
 })
 
-test('conversions keep the value', () => {
-  fc.assert(
+test('conversions keep the value', async () => {
+  await fc.assert(
     fc.property(unsigned, fc.integer({ min: 1, max: 2 ** 32 }), (a, divisor) => {
       expect(word(a).toBigInt()).toBe(a)
       expect(word(a).toSignedBigInt()).toBe(BigInt.asIntN(64, a))

@@ -72,8 +72,8 @@ function listSimpleCycles(steps: readonly Step[]): Cycle[] {
 describe('the search for cycles', () => {
   it('finds in each component the smallest cycle of every anomaly that no other implies', {
     tags: 'slow',
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(randomGraphs, ({ windows, data }) => {
         const history = createHistory(windows)
         const precedes = createPrecedenceTest(history)
@@ -127,8 +127,8 @@ describe('the search for cycles', () => {
     )
   })
 
-  it('finds the ruled-out models in linear time with a zero budget', () => {
-    fc.assert(
+  it('finds the ruled-out models in linear time with a zero budget', async () => {
+    await fc.assert(
       fc.property(randomGraphs, ({ windows, data }) => {
         const history = createHistory(windows)
         const precedes = createPrecedenceTest(history)

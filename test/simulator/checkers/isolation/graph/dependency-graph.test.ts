@@ -28,8 +28,8 @@ function successors(graph: DependencyGraph, vertex: number): number[] {
 const some = (max: number) => fc.uniqueArray(fc.nat({ max: max - 1 }), { maxLength: max })
 
 describe('a dependency graph', () => {
-  it('makes all sources precede all targets but themselves', () => {
-    fc.assert(
+  it('makes all sources precede all targets but themselves', async () => {
+    await fc.assert(
       fc.property(some(40), some(40), (sources, targets) => {
         const builder = new DependencyGraphBuilder(40)
         builder.addAllToOthers(sources, targets, RW)
@@ -49,8 +49,8 @@ describe('a dependency graph', () => {
     expect(builder.size).toBeLessThan(20_000 * 32)
   })
 
-  it('makes a source precede a prefix of the targets, with exceptions', () => {
-    fc.assert(
+  it('makes a source precede a prefix of the targets, with exceptions', async () => {
+    await fc.assert(
       fc.property(some(30), fc.nat({ max: 30 }), some(30), (targets, count, indices) => {
         const builder = new DependencyGraphBuilder(31)
         const except = indices.filter((index) => index < targets.length).sort((a, b) => a - b)

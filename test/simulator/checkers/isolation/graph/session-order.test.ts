@@ -54,8 +54,8 @@ describe.each([
     (a: Operation, b: Operation) => a.returned! < b.invoked,
   ],
 ] as const)('the %s order', (_name, kind, add, relates) => {
-  it('leads from every transaction that returned to all that follow it and did not fail', () => {
-    fc.assert(
+  it('leads from every transaction that returned to all that follow it and did not fail', async () => {
+    await fc.assert(
       fc.property(histories, (history) => {
         const builder = new DependencyGraphBuilder(history.length)
         add(builder, history)

@@ -17,8 +17,8 @@ const edges = fc.array(
 )
 
 describe('strongly connected components', () => {
-  it('hold exactly the vertices that reach each other', () => {
-    fc.assert(
+  it('hold exactly the vertices that reach each other', async () => {
+    await fc.assert(
       fc.property(edges, (list) => {
         const graph = new DependencyGraphBuilder(VERTICES)
         for (const [from, to, kind] of list) graph.add(from, to, kind)
