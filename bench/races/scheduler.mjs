@@ -41,15 +41,17 @@ function run(scheduler, failingSteps) {
 }
 
 const failingSteps = fc.noBias(fc.array(fc.nat(31), { maxLength: hasFailures ? 2 : 0 }))
-const property = fc.asyncProperty(fc.scheduler(), failingSteps, run)
+const property = fc.property(fc.scheduler(), failingSteps, run)
 
 async function findsBug(firstSeed) {
   const end = readCpuSeconds() + Number(cpuSeconds)
   for (let seed = firstSeed; readCpuSeconds() < end; seed++) {
-    const result = await fc.check(property, { seed, numRuns: runsPerCheck, endOnFailure: true })
-    if (!result.failed) continue
-    requirePlantedBug(result.errorInstance)
-    return true
+    try {
+      await fc.assert(property, { seed, numRuns: runsPerCheck, endOnFailure: true })
+    } catch ({ cause }) {
+      requirePlantedBug(cause)
+      return true
+    }
   }
   return false
 }

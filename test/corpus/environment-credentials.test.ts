@@ -5,7 +5,7 @@ import { VitestProject } from './vitest-project.ts'
 
 const script = `import assert from 'node:assert'
   import { createServer } from 'node:http'
-  import fc from 'fast-check'
+  import * as fc from 'fast-check'
   import { simulated } from 'lightcone/inline'
   const { VALUE, TITLE } = process.env
   const options = {

@@ -31,13 +31,12 @@ function getOutcome(execute): string {
 const runOracle = (mistake, kind, shape) =>
   simulate(createScenario(mistake, kind, shape, true), { seed: shape.seed, messages: 'trusted' })
 
-const forEachShape = (check) =>
-  fc.assert(fc.property(shapes, check), { numRuns: cases(25, 2), examples: [[smallest]] })
+const shapeRuns = { numRuns: cases(25, 2), examples: [[smallest]] }
 
 describe.for(Object.keys(nodeKinds))('%s', { tags: 'slow' }, (kind) => {
-  test.for(Object.entries(mistakes))('no mode passes if %s', ([, mistake]) => {
+  test.for(Object.entries(mistakes))('no mode passes if %s', async ([, mistake]) => {
     const { isFalseAlarm, isInvisibleToOracle } = mistake()
-    forEachShape((shape) => {
+    const property = fc.property(shapes, (shape) => {
       if (!isInvisibleToOracle)
         expect(runOracle(mistake, kind, shape).verdict).toBe(isFalseAlarm ? 'passed' : 'violated')
       for (const [name, run] of Object.entries(runModes)) {
@@ -45,12 +44,13 @@ describe.for(Object.keys(nodeKinds))('%s', { tags: 'slow' }, (kind) => {
         expect(['violated', 'refused'], name).toContain(outcome)
       }
     })
+    await fc.assert(property, shapeRuns)
     const outcome = getOutcome(() => verify(createScenario(mistake, kind, smallest)))
     expect(['violated', 'refused']).toContain(outcome)
   })
 
-  test.for(Object.entries(harmlessSharing))('every run passes alike if %s', ([, code]) => {
-    forEachShape((shape) => {
+  test.for(Object.entries(harmlessSharing))('every run passes alike if %s', async ([, code]) => {
+    const property = fc.property(shapes, (shape) => {
       const { verdict, hash } = runOracle(code, kind, shape)
       expect(verdict).toBe('passed')
       for (const [name, run] of Object.entries(runModes))
@@ -59,6 +59,7 @@ describe.for(Object.keys(nodeKinds))('%s', { tags: 'slow' }, (kind) => {
           hash,
         })
     })
+    await fc.assert(property, shapeRuns)
   })
 })
 

@@ -413,9 +413,9 @@ describe('toBeLinearizable', () => {
     expect(match(runOf('a violation'))).toThrow('not-checked:history')
   })
 
-  it('accepts an empty history among generated plans', () => {
+  it('accepts an empty history among generated plans', async () => {
     const subject = create('no completed operation')
-    const [plan] = fc.sample(plans(subject), { numRuns: 1, seed: 1 })
+    const [plan] = await fc.sample(plans(subject), { numRuns: 1, seed: 1 })
     match(simulate(subject, { plan }))()
   })
 })

@@ -61,7 +61,7 @@ describe('the command line', { tags: 'slow' }, () => {
   }
 
   test.for(listCaseSeeds(30))('runs the scenario of seed %i as a test does', async (caseSeed) => {
-    const specification = drawCase(scenarioCases, caseSeed).value
+    const specification = (await drawCase(scenarioCases, caseSeed)).value
     const { code, listLines } = await runCommand(
       ['run', '--seeds', `${seeds.length}`, '--no-corpus'],
       specification,
@@ -93,7 +93,7 @@ describe('the command line', { tags: 'slow' }, () => {
     'verifies the scenario of seed %i as a test does',
     async (caseSeed) => {
       const specification = filterFeatures(
-        drawCase(scenarioCases, caseSeed).value,
+        (await drawCase(scenarioCases, caseSeed)).value,
         ({ isUnverifiable }) => !isUnverifiable,
       )
       const bug = buildScenario(specification, 'bug')

@@ -42,9 +42,13 @@ class ShrinkableValues<Case> extends fc.Arbitrary<fc.Value<Case>> {
   }
 }
 
-export function drawCase<Case>(cases: fc.Arbitrary<Case>, seed: number): fc.Value<Case> {
+export async function drawCase<Case>(
+  cases: fc.Arbitrary<Case>,
+  seed: number,
+): Promise<fc.Value<Case>> {
   const mixed = new Random(`selfcheck ${seed}`).int(0, 2_000_000_000)
-  return fc.sample(new ShrinkableValues(cases), { seed: mixed, numRuns: 1 })[0]!
+  const [drawn] = await fc.sample(new ShrinkableValues(cases), { seed: mixed, numRuns: 1 })
+  return drawn!
 }
 
 /**
@@ -63,7 +67,7 @@ export async function requireNoAlarm<Case>(
     }
     return formatAlarm(alarm, value)
   }
-  const drawn = drawCase(cases, seed)
+  const drawn = await drawCase(cases, seed)
   const [alarm] = await check(drawn.value)
   if (alarm !== undefined) throw new Error(await shrink(drawn, alarm))
 }

@@ -19,15 +19,19 @@ describe('simplerTimes', () => {
 
   it('terminates when applied repeatedly', async () => {
     await fc.assert(
-      fc.property(fc.nat(100_000_000), fc.infiniteStream(fc.nat(30)), (start, choices) => {
-        let time = start
-        for (let steps = 0; ; steps++) {
-          const simpler = listSimplerTimes(time)
-          if (simpler.length === 0) return
-          expect(steps).toBeLessThan(200)
-          time = simpler[(choices.next().value as number) % simpler.length]!
-        }
-      }),
+      fc.property(
+        fc.nat(100_000_000),
+        fc.iterator(fc.nat(30), { minLength: Infinity }),
+        (start, choices) => {
+          let time = start
+          for (let steps = 0; ; steps++) {
+            const simpler = listSimplerTimes(time)
+            if (simpler.length === 0) return
+            expect(steps).toBeLessThan(200)
+            time = simpler[(choices.next().value as number) % simpler.length]!
+          }
+        },
+      ),
     )
   })
 })

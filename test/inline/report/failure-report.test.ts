@@ -136,7 +136,7 @@ it('each failure of one test has its own page', { tags: 'slow' }, () => {
 
 it('the failing inputs of a fast-check property share one page', { tags: 'slow' }, () => {
   const { out } = writePageOfScript(
-    `import fc from '${pathToFileURL(resolve('node_modules/fast-check/lib/fast-check.js'))}'
+    `import * as fc from '${pathToFileURL(resolve('node_modules/fast-check/lib/fast-check.js'))}'
     import { simulated } from 'lightcone/inline'
     const run = (seed) => simulated({ title: 'lock', seed, budget: 0 }, () => {
       throw new Error('no lock')

@@ -190,7 +190,7 @@ describe('the saved failure of an inline test', { tags: 'slow' }, () => {
 describe('an unfixed failure that its test has left behind', { tags: 'slow' }, () => {
   const header = `import assert from 'node:assert'
     import { createServer } from 'node:http'
-    import fc from 'fast-check'
+    import * as fc from 'fast-check'
     import { serviceFaults } from 'lightcone'
     import { simulated } from 'lightcone/inline'
     import { describe, test } from 'vitest'

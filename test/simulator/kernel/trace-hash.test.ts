@@ -178,7 +178,7 @@ describe('the sum of digests', () => {
 
   it('is the same in whatever order runs are added', async () => {
     await fc.assert(
-      fc.property(fc.array(run), fc.infiniteStream(fc.nat()), (runs, order) => {
+      fc.property(fc.array(run), fc.iterator(fc.nat(), { minLength: Infinity }), (runs, order) => {
         const shuffled = runs
           .map((item) => ({ item, rank: order.next().value as number }))
           .sort((a, b) => a.rank - b.rank)

@@ -119,10 +119,10 @@ describe('a checkpoint', () => {
 })
 
 describe('the checkpoints of a run', () => {
-  it('are spaced further apart as it gets longer', { tags: 'slow' }, () => {
+  it('are spaced further apart as it gets longer', { tags: 'slow' }, async () => {
     const positions: number[] = []
     const checkpoints = new Checkpoints(2)
-    const [drawn] = fc.sample(randomScenarioSpec, { numRuns: 1, seed: 1 })
+    const [drawn] = await fc.sample(randomScenarioSpec, { numRuns: 1, seed: 1 })
     const simulation = new Simulation(buildRandomScenario(drawn!), { seed: 1, rewindable: true })
     for (let position = 0; position < 20_000; position++) {
       checkpoints.takeIfDue(position, simulation)

@@ -210,12 +210,13 @@ describe('the comparison with the plain search', () => {
         Object.defineProperty(lookahead.memoryUpdates, 'isLocal', { get: () => true, set() {} }),
       {},
     ],
-  ])('fails if %s', { tags: 'slow' }, (_, mutate, bounds) => {
+  ])('fails if %s', { tags: 'slow' }, async (_, mutate, bounds) => {
     const property = fc.property(randomProtocol, fc.boolean(), (protocol, hasMemory) => {
       const model = createScenario(protocol, { holds: hasMemory ? [remembers('')] : [] })
       saved(model, {}, bounds, mutate)
     })
-    const { errorInstance } = fc.check(property, { seed: 1, numRuns: 300, endOnFailure: true })
-    expect(errorInstance).toMatchObject({ name: 'AssertionError' })
+    await expect(
+      fc.assert(property, { seed: 1, numRuns: 300, endOnFailure: true }),
+    ).rejects.toMatchObject({ cause: { name: 'AssertionError' } })
   })
 })

@@ -123,32 +123,36 @@ class SuccessorRecorder implements SuccessorVisitor {
 describe('the steps from a state', () => {
   it('are the same from expand and expandByNode, with correct fingerprints', async () => {
     await fc.assert(
-      fc.property(randomProtocol, fc.infiniteStream(fc.nat()), (protocol, choices) => {
-        const model = createScenario(protocol)
-        const system = new TransitionSystem(
-          { scenario: model, bounds: model.verify!, operations: {} },
-          model.holds,
-        )
-        const noting = new SuccessorRecorder(system)
-        system.visitInitial(noting)
-        let [state] = noting.take().nexts
-        const known = new Map([[`${state!.vector}`, state!]])
-        for (let depth = 0; depth < 20 && state !== undefined; depth++) {
-          const { vector, high, low } = state
-          system.expandByNode(vector, 0, high, low, noting)
-          const byNode = noting.take()
-          system.expand(vector, 0, high, low, noting)
-          const inOrder = noting.take()
-          expect(byNode.texts).toEqual(inOrder.texts)
-          expect(byNode.stays).toBe(inOrder.stays)
-          for (const next of inOrder.nexts) {
-            const same = known.get(`${next.vector}`) ?? next
-            expect([next.high, next.low]).toEqual([same.high, same.low])
-            known.set(`${next.vector}`, next)
+      fc.property(
+        randomProtocol,
+        fc.iterator(fc.nat(), { minLength: Infinity }),
+        (protocol, choices) => {
+          const model = createScenario(protocol)
+          const system = new TransitionSystem(
+            { scenario: model, bounds: model.verify!, operations: {} },
+            model.holds,
+          )
+          const noting = new SuccessorRecorder(system)
+          system.visitInitial(noting)
+          let [state] = noting.take().nexts
+          const known = new Map([[`${state!.vector}`, state!]])
+          for (let depth = 0; depth < 20 && state !== undefined; depth++) {
+            const { vector, high, low } = state
+            system.expandByNode(vector, 0, high, low, noting)
+            const byNode = noting.take()
+            system.expand(vector, 0, high, low, noting)
+            const inOrder = noting.take()
+            expect(byNode.texts).toEqual(inOrder.texts)
+            expect(byNode.stays).toBe(inOrder.stays)
+            for (const next of inOrder.nexts) {
+              const same = known.get(`${next.vector}`) ?? next
+              expect([next.high, next.low]).toEqual([same.high, same.low])
+              known.set(`${next.vector}`, next)
+            }
+            state = inOrder.nexts[choices.next().value! % inOrder.nexts.length]
           }
-          state = inOrder.nexts[choices.next().value! % inOrder.nexts.length]
-        }
-      }),
+        },
+      ),
     )
   })
 })

@@ -97,9 +97,10 @@ function expectTrueRows(world: Scenario, seed: number): string[] {
   })
 }
 
-function checkRuns(nodes: Scenario['nodes'], callName: string): string[] {
+async function checkRuns(nodes: Scenario['nodes'], callName: string): Promise<string[]> {
   const outcomes = new Set<string>()
-  const property = fc.property(fc.nat(), generateFaults(callName), (seed, faults) => {
+  const inputs = fc.tuple(fc.nat(), generateFaults(callName))
+  for (const [seed, faults] of await fc.sample(inputs, { seed: 1, numRuns: 25 })) {
     const world = scenario({
       title: 'Random faults',
       nodes: { ...nodes, alarm: alarm() },
@@ -108,12 +109,11 @@ function checkRuns(nodes: Scenario['nodes'], callName: string): string[] {
       until: 2 * end,
     })
     for (const outcome of expectTrueRows(world, seed)) outcomes.add(outcome)
-  })
-  fc.assert(property, { seed: 1, numRuns: 25, endOnFailure: true })
+  }
   return [...outcomes].sort()
 }
 
-it('the rows of handlers agree with the trace', { tags: 'slow' }, () => {
+it('the rows of handlers agree with the trace', { tags: 'slow' }, async () => {
   const relay = defineNode<{ hops: number[] }, { type: 'token'; hop: number }>('relay', {
     initial: () => ({ hops: [] }),
     boot: (_state, ctx) => ctx.send(ctx.self === 'n1' ? 'n2' : 'n1', { type: 'token', hop: 0 }),
@@ -124,10 +124,10 @@ it('the rows of handlers agree with the trace', { tags: 'slow' }, () => {
       },
     },
   })
-  expect(checkRuns(cluster(2, relay()), 'token')).toEqual(['deliver', 'lost'])
+  expect(await checkRuns(cluster(2, relay()), 'token')).toEqual(['deliver', 'lost'])
 })
 
-it('the rows of concurrent HTTP calls agree with the trace', { tags: 'slow' }, () => {
+it('the rows of concurrent HTTP calls agree with the trace', { tags: 'slow' }, async () => {
   const n1 = inlineProgram(`
     let count = 0
     const later = () => setTimeout(get, 1)
@@ -136,5 +136,5 @@ it('the rows of concurrent HTTP calls agree with the trace', { tags: 'slow' }, (
     }
     for (const delay of [1, 3]) setTimeout(get, delay)`)
   const n2 = inlineProgram('http.createServer(({ url }, reply) => reply.end(url)).listen(80)')
-  expect(checkRuns({ n1, n2 }, 'GET /items/*')).toEqual(['deliver', 'lost', 'pending'])
+  expect(await checkRuns({ n1, n2 }, 'GET /items/*')).toEqual(['deliver', 'lost', 'pending'])
 })

@@ -26,8 +26,8 @@ describe.each(Object.entries(algorithms))('%s', (algorithm, { build, weighted })
     )
   })
 
-  test('lookups do not change what equality and JSON see of a placement', () => {
-    const [members] = fc.sample(memberships(8, { weighted }), { seed: 1, numRuns: 1 })
+  test('lookups do not change what equality and JSON see of a placement', async () => {
+    const [members] = await fc.sample(memberships(8, { weighted }), { seed: 1, numRuns: 1 })
     const [used, fresh] = [build(members!), build(members!)]
     used.place('key', 3)
     expect(used).toEqual(fresh)
