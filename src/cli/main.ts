@@ -1,17 +1,19 @@
 #!/usr/bin/env node
 import Module from 'node:module'
 import { createRejectionError, UsageError } from '../simulator/kernel/errors.ts'
-import { createRuntimeError } from '../simulator/kernel/runtimes.ts'
+import { createRuntimeError, isOldNode } from '../simulator/kernel/runtimes.ts'
 import { declareProgram } from './declarations/program.ts'
 import { type ExitCode, exitCodes } from './exit-codes.ts'
 import { clearProgressLines, eraseProgressLines } from './output/progress-line.ts'
 
-// Node.js 22.1+ can cache compiled modules between invocations, which saves a quarter of the load
-// time.
-const { enableCompileCache } = Module as typeof Module & {
-  readonly enableCompileCache?: () => unknown
+// An old Node.js must get this far, so the static imports may not need a new one.
+if (isOldNode(process.versions)) {
+  console.error(createRuntimeError(process.versions, 'this command')!.message)
+  process.exit(exitCodes.usage)
 }
-enableCompileCache?.()
+
+// Caching compiled modules between invocations saves a quarter of the load time.
+Module.enableCompileCache()
 
 /** The worker module with which each of these commands begins its work. */
 const firstWorkerModules = new Map([

@@ -18,3 +18,15 @@ test.for([
   expect(stderr).toContain(`does not support ${runtime}`)
   expect(stderr).not.toContain('Internal error')
 })
+
+test.for([
+  ['dist/cli/main.js run raft/leader-crashes', 64],
+  ['dist/entries/inline.js', 1],
+  ['dist/inline/hermetic.js', 1],
+] as const)('%s refuses an old Node.js', { tags: 'slow' }, ([line, exitCode]) => {
+  const preload = `--import=data:text/javascript,Object.defineProperty(process.versions, 'node', { value: '25.9.0' })`
+  const options = { cwd: builtPackage(), encoding: 'utf8' } as const
+  const { status, stderr } = spawnSync(process.execPath, [preload, ...line.split(' ')], options)
+  expect(stderr).toMatch(/does not support Node\.js 25\.9\.0, .* with Node\.js 26 or later/)
+  expect(status).toBe(exitCode)
+})
