@@ -15,7 +15,7 @@ jobs:
     if: github.event_name == 'push' || github.event_name == 'pull_request'
     runs-on: ubuntu-latest
     # .ci/run installs Chromium, PostgreSQL and Redis from Debian, which needs Debian and root.
-    container: node:24-bookworm
+    container: node:26-bookworm
     timeout-minutes: 30
     strategy:
       fail-fast: false
@@ -34,9 +34,8 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { os: windows-latest, node: 22 }
-          - { os: macos-latest, node: 24 }
-          - { os: ubuntu-latest, node: 20 }
+          - { os: windows-latest, node: 26 }
+          - { os: macos-latest, node: 26 }
           - { os: ubuntu-latest, node: latest }
     steps:
       - uses: actions/checkout@v7
@@ -53,7 +52,7 @@ jobs:
   long:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
-    container: node:20-bookworm
+    container: node:26-bookworm
     timeout-minutes: 90
     strategy:
       fail-fast: false
