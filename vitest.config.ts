@@ -73,8 +73,6 @@ const withSources = (mode: string) => ({
       LIGHTCONE_WRITE_PAGES: '1',
       TMPDIR: temporary,
       TEMP: temporary,
-      // Node 20 parses these certificates at each start, and only installations need them.
-      ...(mode !== 'installed' && { NODE_EXTRA_CA_CERTS: '' }),
     },
     setupFiles: ['test/setup.ts', 'config/real-servers-setup.ts'],
     // Coverage is measured only in modules that vitest runs.

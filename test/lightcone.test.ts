@@ -8,8 +8,8 @@ import { basename, dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { builtPackage } from './cli/built-package.ts'
 
-/** The code is tuned for Node.js 20. Other versions generate other bytecode. */
-const inlinedBytecodeMax = process.versions.node.startsWith('20.') ? 460 : 0
+/** The default of V8's flag `--max-inlined-bytecode-size`. */
+const inlinedBytecodeMax = 460
 
 function readChunk(name) {
   const folder = join(builtPackage(), 'dist/shared')

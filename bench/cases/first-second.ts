@@ -53,11 +53,8 @@ const modes: Readonly<Record<string, Mode>> = {
 export async function measureTimeToVerdict(name: string): Promise<number> {
   const { command, verdict, saved, watches } = modes[name]!
   const cwd = createProject()
-  // Node.js 20 reads these certificates at startup, which can take twice as long as the startup
-  // itself.
-  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined }
   // vitest prints the failure on stderr, and its summary on stdout.
-  const start = () => spawn(`exec ${command} 2>&1`, { cwd, env, shell: true })
+  const start = () => spawn(`exec ${command} 2>&1`, { cwd, shell: true })
   let child = start()
   try {
     await waitForOutput(child, verdict)

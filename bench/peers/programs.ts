@@ -83,8 +83,7 @@ export function measureCpuTime(program: Program, expected: number): number {
     {
       cwd: project,
       encoding: 'utf8',
-      // Loading extra certificates at startup is specific to the machine and not part of the work.
-      env: { ...process.env, LC_ALL: 'C', FORCE_COLOR: '0', NODE_EXTRA_CA_CERTS: undefined },
+      env: { ...process.env, LC_ALL: 'C', FORCE_COLOR: '0' },
     },
   )
   if (status !== 0 || Number(count.exec(stdout)?.[1]) !== expected)

@@ -9,10 +9,10 @@ import { jestFile } from './jest/jest-state.ts'
 import { cleanups, isTrackingOwners } from './run/ownership.ts'
 import { isVitestCoverageOn } from './vitest/vitest-state.ts'
 
-// V8's debugger has two bugs with the code of Sparkplug, its baseline compiler (Node.js 20 to 26):
+// V8's debugger has two bugs with the code of Sparkplug, its baseline compiler (seen in Node.js 26):
 // - A breakpoint on a native function discards all such code. If a module has been evaluated twice,
 //   that can leave its unused functions without a feedback cell, and their first call is a SIGSEGV.
-// - Since Node.js 24, a function that has no live closure keeps such code, and misses its breakpoints.
+// - A function that has no live closure keeps such code, and misses its breakpoints.
 // Tests may run code long before the first breakpoint, so the compiler is turned off on import.
 v8.setFlagsFromString('--no-sparkplug')
 

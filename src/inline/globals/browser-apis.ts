@@ -26,13 +26,10 @@ const postMessage: VirtualFunction = (_node, _args, callOriginal) => {
 }
 
 export function refuseBrowserApis(): void {
-  // Since Node.js 24.5.
-  const locks: unknown = Reflect.get(workerThreads, 'locks')
-  if (locks !== undefined)
-    wrapFunctions(Object.getPrototypeOf(locks), 'navigator.locks.', {
-      request: refuseLocks,
-      query: refuseLocks,
-    })
+  wrapFunctions(Object.getPrototypeOf(workerThreads.locks), 'navigator.locks.', {
+    request: refuseLocks,
+    query: refuseLocks,
+  })
   const { BroadcastChannel: original } = workerThreads
   wrapFunctions(original.prototype, 'BroadcastChannel.', { postMessage })
   wrap(workerThreads, 'BroadcastChannel', {

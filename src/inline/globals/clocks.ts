@@ -113,7 +113,7 @@ export function wrapDateFormats(realm = globalThis): void {
   })
 }
 
-/** `Temporal.Now`, of newer Node.js versions, reads the real clock without using `Date`. */
+/** `Temporal.Now` reads the real clock without using `Date`. Node.js can be built without it. */
 export function refuseTemporalClock(realm = globalThis): void {
   const { Temporal: temporal } = realm as { Temporal?: { readonly Now: object } }
   if (temporal === undefined) return

@@ -10,7 +10,7 @@ interface NativeHandle {
   onerror(...args: unknown[]): void
 }
 
-/** One for each class of native handles. Zstandard needs Node.js 22.15. */
+/** One for each class of native handles. */
 const streamClasses = [
   'Inflate',
   'BrotliCompress',
@@ -26,7 +26,7 @@ let isInstalled = false
 export function wrapCompression(): void {
   if (isInstalled) return
   isInstalled = true
-  for (const name of streamClasses.filter((it) => it in zlib)) {
+  for (const name of streamClasses) {
     const sample = new (Reflect.get(zlib, name))()
     wrapHandleClass(Object.getPrototypeOf(sample._handle))
     sample.close()

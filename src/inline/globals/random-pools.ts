@@ -117,7 +117,7 @@ function emptyPool(file: string, { take, reset }: PoolKind): void {
     reset?.(file)
     for (const size of takenSizes) takeUntilRefill(() => take(exports, size))
   } catch {
-    // An old Node.js cannot require an ES module, for example.
+    // Jest may be unable to require an ES module, for example.
     unreachablePools.add(file)
   }
 }

@@ -80,6 +80,6 @@ export function checkMicrotaskDrain(): void {
   withoutWarnings(drainMicrotasks)
   if (!isDrained)
     throw new UsageError(
-      `Expected process._tickCallback() to run pending promise callbacks, but it does not in this runtime (${process.version}). Inline tests need Node.js 20 to 26, and vitest's 'forks' or 'threads' pool.`,
+      `Expected process._tickCallback() to run pending promise callbacks, but it does not in this runtime (${process.version}). Inline tests need Node.js 26, and vitest's 'forks' or 'threads' pool.`,
     )
 }

@@ -1,5 +1,5 @@
-// From Node.js 24 on, the undici behind `fetch` and `WebSocket` saves two functions of `crypto` as it
-// loads. An `import` of `node:http` loads it before any module runs, whatever the order of imports.
+// The undici behind `fetch` and `WebSocket` saves two functions of `crypto` as it loads. An `import`
+// of `node:http` loads it before any module runs, whatever the order of imports.
 
 import { captureStack } from '../stack-frames.ts'
 

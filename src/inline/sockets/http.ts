@@ -111,8 +111,8 @@ export async function waitForFetchParser(): Promise<void> {
 }
 
 /**
- * During runs, compiles WebAssembly without another thread. That also applies outside inline nodes:
- * Node.js 20 compiles the parser of `fetch` when any code, such as a program, first uses `Headers`.
+ * During runs, compiles WebAssembly without another thread. That also applies outside inline nodes,
+ * because no background compilation can finish during a run.
  */
 export function wrapWebAssembly(realm = globalThis): void {
   const { WebAssembly: wasm } = realm as unknown as {

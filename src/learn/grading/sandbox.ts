@@ -68,13 +68,10 @@ export async function startSandbox(kind: SandboxKind = 'engine'): Promise<Sandbo
   ])
   /** Why the process was killed; `null` while it may run. */
   let stopReason: Error | null = null
-  const permission = process.allowedNodeEnvironmentFlags.has('--permission')
-    ? '--permission'
-    : '--experimental-permission'
   const heapLimit = `--max-old-space-size=${MEMORY_LIMIT_MB}`
   const flags = [heapLimit, '--no-warnings', '--input-type=module', '--eval', program]
   const child = isConfined
-    ? spawn(process.execPath, [permission, '--allow-worker', ...flags], { env: {} })
+    ? spawn(process.execPath, ['--permission', '--allow-worker', ...flags], { env: {} })
     : spawn(process.execPath, [...flags, 'unconfined'], { cwd: kind.programFolder })
   child.on('error', ({ message }) => stop(new GraderError(message)))
   // Ignore EPIPE from a process that has exited.

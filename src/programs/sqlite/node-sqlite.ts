@@ -34,8 +34,6 @@ function openReal(realPath: string, options?: DatabaseOptions) {
   const { DatabaseSync: RealDatabase } = libraryRequire('node:sqlite')
   const overrides = { open: true, timeout: 0, allowExtension: false }
   const native: NativeObject = new RealDatabase(realPath, { ...options, ...overrides })
-  if (!('isTransaction' in native))
-    currentProcess().abortUnsupported('an early node:sqlite', 'use Node.js 22.16 or later')
   return { ...adaptDatabaseSync(native), native }
 }
 

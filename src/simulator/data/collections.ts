@@ -1,4 +1,5 @@
-// Operations on maps, records and lists that the standard library of Node.js 20 lacks.
+// Operations on maps, records and lists. `getOrCreate` and `groupBy` have built-in equivalents, which
+// take up to twice as long on Node.js 26.
 
 /** Returns the value of `key`, which is first created and stored if it is missing. */
 export function getOrCreate<Key, Value>(

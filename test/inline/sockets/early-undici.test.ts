@@ -4,8 +4,6 @@ import { describe, expect, it } from 'vitest'
 import { builtPackage } from '../../cli/built-package.ts'
 import { writeTempFile } from '../../programs/inline-programs.ts'
 
-const savesCrypto = Number.parseInt(process.versions.node, 10) >= 24
-
 /** Runs a body against a server that returns the body of a request, or the first frame of a WebSocket. */
 function runScript(body: string, isPreloaded = false) {
   const entry = `${pathToFileURL(builtPackage())}/dist/entries/inline.js`
@@ -27,7 +25,7 @@ function runScript(body: string, isPreloaded = false) {
         http.createServer((request, response) => request.pipe(response)).on('upgrade', upgrade).listen(80))
       ${body}
     })`
-  const flags = ['--experimental-websocket', ...(isPreloaded ? ['--import', entry] : [])]
+  const flags = isPreloaded ? ['--import', entry] : []
   return spawnSync(process.execPath, [...flags, writeTempFile(script, 'test.mjs')], {
     encoding: 'utf8',
   })
@@ -45,12 +43,12 @@ describe('in a script that imports node:http', { tags: 'slow' }, () => {
     expect(status, stderr).toBe(0)
   })
 
-  it('a FormData body works, from Node.js 24 on by following the advice', () => {
+  it('a FormData body works by following the advice', () => {
     const body = `
       const response = await fetch('http://server', { method: 'POST', body: new FormData() })
       assert.match(await response.text(), /formdata/)`
-    if (savesCrypto) expect(runScript(body).stderr).toContain('--import lightcone/inline')
-    const { status, stderr } = runScript(body, savesCrypto)
+    expect(runScript(body).stderr).toContain('--import lightcone/inline')
+    const { status, stderr } = runScript(body, true)
     expect(status, stderr).toBe(0)
   })
 })

@@ -28,10 +28,8 @@ const calls: [name: string, call: () => unknown, instead: string][] = [
   ['crypto.getRandomValues', () => crypto.getRandomValues(new Uint8Array(1)), 'ctx.random'],
 ]
 
-// Node.js 20 lacks Temporal.
-const temporalNow = globalThis.Temporal?.Now ?? {}
-for (const name of Object.getOwnPropertyNames(temporalNow).filter((it) => it !== 'timeZoneId'))
-  calls.push([`Temporal.Now.${name}`, () => temporalNow[name](), 'ctx.now'])
+for (const name of Object.getOwnPropertyNames(Temporal.Now).filter((it) => it !== 'timeZoneId'))
+  calls.push([`Temporal.Now.${name}`, () => Temporal.Now[name](), 'ctx.now'])
 
 describe('simulated code', () => {
   it.each(calls)(
