@@ -10,8 +10,9 @@ import { getOrCreate, increment } from '../../simulator/data/collections.ts'
 import { hashText } from '../../simulator/kernel/text-hash.ts'
 import { findCurrentTest } from '../current-test.ts'
 import type { CheckOptions } from './check-options.ts'
+import { drawSample } from './sampling.ts'
 
-const fingerprintPlans = 3
+const fingerprintSeeds = ['1', '2', '3']
 
 const callCounts = new WeakMap<object, Map<string, number>>()
 
@@ -77,7 +78,7 @@ export class AssertionOwner {
     const { assert, plan } = this.options
     // vitest numbers the imports of a file.
     const code = String(assert).replace(/\s+|(?<=__vi(?:te)?_(?:ssr_)?import_)\d+/g, '')
-    const plans = plan && fc.sample(plan, { seed: 0, numRuns: fingerprintPlans, examples: [] })
+    const plans = plan && fingerprintSeeds.map((seed) => drawSample(plan, seed).value)
     return (hashText(code + fc.stringify(plans)) >>> 0).toString(16)
   }
 }

@@ -1,8 +1,12 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
+import * as fc from 'fast-check'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { readCorpus } from '../../../src/corpus/corpus.ts'
+import { AssertionOwner } from '../../../src/testing/fast-check/assertion-owner.ts'
+import { plans } from '../../../src/testing/fast-check.ts'
 import { VitestProject } from '../../corpus/vitest-project.ts'
+import lock from '../lock-server.ts'
 
 const total = `import { always, crashes, defineNode, ms, scenario } from 'lightcone'
 const counter = defineNode('counter', {
@@ -34,6 +38,14 @@ function formatTest(title: string, assert = 'isComplete'): string {
     check(total, { runs: 20, seed: 1, assert: ${assert}, save: true, budget: 1 })
   })\n`
 }
+
+it('the fingerprint of a call depends on the plans that it generates', () => {
+  const computeFingerprint = (plan) =>
+    new AssertionOwner({ plan, assert: () => true }, undefined).source.assertion!.fingerprint
+  const fingerprint = computeFingerprint(plans(lock))
+  expect(computeFingerprint(plans(lock))).toBe(fingerprint)
+  expect(computeFingerprint(plans(lock, { faults: fc.constant([]) }))).not.toBe(fingerprint)
+})
 
 describe('the plan of an assert function', { tags: 'slow' }, () => {
   let project: VitestProject
