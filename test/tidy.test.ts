@@ -11,6 +11,7 @@ import {
   findTerminalAccess,
   isEngine,
 } from './tidy/layers.ts'
+import { findUnawaitedProperties } from './tidy/property-rules.ts'
 import { parseSource, type RuleViolation, type Source } from './tidy/syntax.ts'
 
 const folders = ['src', 'course', 'scenarios', 'test', 'bench'].filter((folder) =>
@@ -70,6 +71,15 @@ describe('this project', { tags: 'slow' }, () => {
 
   it('has no skipped tests, to-do comments or compiler suppressions', () => {
     expect(sources.flatMap(findHouseViolations)).toEqual([])
+  })
+
+  it('awaits every property of fast-check', () => {
+    const scripts = paths
+      .filter((path) => path.endsWith('.mjs'))
+      .map((path) => ({ path, text: readFileSync(path, 'utf8') }))
+      .filter(({ text }) => text.includes('fast-check'))
+      .map(({ path, text }) => parseSource(path, text))
+    expect([...sources, ...scripts].flatMap(findUnawaitedProperties)).toEqual([])
   })
 
   it.each(['src/simulator/kernel', 'scenarios/raft', 'test/simulator/kernel', 'bench', '.'])(
@@ -435,6 +445,42 @@ describe('the house rule', () => {
     expect(
       house('// @ts-expect-error: it is wrong', 'src/simulator/kernel/planted.ts'),
     ).toHaveLength(1)
+  })
+})
+
+describe('the rule for properties of fast-check', () => {
+  const findViolations = (code: string, path = 'test/planted.test.ts') =>
+    findUnawaitedProperties(parseSource(path, code))
+
+  it.each([
+    `it('holds', () => { fc.assert(property) })`,
+    `it('holds', async () => { await step(); fc\n.assert(property) })`,
+    `it('holds', async () => { await step(() => fc.assert(property)) })`,
+    `it('holds', async () => { await step(fc.assert(property)) })`,
+    `it('fails', () => expect(() => fc.assert(property)).toThrow())`,
+    `it('fails', () => { expect(fc.assert(property)).rejects.toThrow() })`,
+    `it('holds', () => rows.forEach(async () => { await fc.assert(property) }))`,
+    `async function expectLaw() { await fc.assert(property) }`,
+    `const drawn = fc.sample(values)`,
+    `import { assert } from 'fast-check'`,
+    `import * as check from 'fast-check'`,
+  ])('rejects %s', (code) => {
+    expect(findViolations(code)).toHaveLength(1)
+  })
+
+  it.each([
+    `it('holds', async () => { for (const row of rows) await fc.assert(row) })`,
+    `test.for(rows)('holds', { tags: 'slow' }, async (row) => await fc.assert(row))`,
+    `it('fails', async () => { await expect(fc.assert(property)).rejects.toThrow() })`,
+    `it('fails', async () => { const error = await fc.assert(property).catch((it) => it) })`,
+    `async function draw() { return (await fc.sample(values)).flat() }`,
+    `import * as fc from 'fast-check'`,
+  ])('allows %s', (code) => {
+    expect(findViolations(code)).toEqual([])
+  })
+
+  it('rejects a sample that is not awaited in src too', () => {
+    expect(findViolations('stringify(fc.sample(plans))', 'src/testing/a.ts')).toHaveLength(1)
   })
 })
 

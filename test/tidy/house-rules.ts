@@ -175,7 +175,7 @@ function isSimulatedListener({ start }: SyntaxNode, { nodes, text }: Source): bo
         outer.type === 'CallExpression' &&
         text.startsWith('sim.node(', outer.start) &&
         outer.start < start &&
-        start < Number(outer.end),
+        start < outer.end,
     )
   )
 }
@@ -197,7 +197,7 @@ function describeForbiddenTest(call: SyntaxNode): string | null {
 }
 
 /** Returns the first identifier of a chain such as `test.only` or `test.each(rows)`, or ''. */
-function findRootName(node: SyntaxNode): string {
+export function findRootName(node: SyntaxNode): string {
   if (node.type === 'Identifier') return `${node.name}`
   const inner = node.object ?? node.callee ?? node.tag
   return isNode(inner) ? findRootName(inner) : ''
