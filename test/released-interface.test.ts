@@ -163,7 +163,8 @@ describe('the further files of e3e495e9', () => {
   })
 
   test('generated operations are replayed before any seed', { tags: 'slow' }, () => {
-    const source = read('operations.test.ts.txt', 'e3e495e9')
+    // fast-check 5 has no default export.
+    const source = read('operations.test.ts.txt', 'e3e495e9').replace('import fc', 'import * as fc')
     const stderr = runInlineTests(command, 'operations.test.ts', source)
     for (const folder of ['a-list-of-records-0e5f53', 'commands-10f5f7'])
       expect(stderr).toMatch(new RegExp(`saved failure.*${folder}.*af240cc3\\.json.* fails`, 'i'))

@@ -10,6 +10,7 @@ import { defineNode } from '../../src/simulator/node/define-node.ts'
 import { scenario } from '../../src/simulator/simulation/scenario/define-scenario.ts'
 import { validatePlan } from '../../src/simulator/simulation/scenario/plan.ts'
 import { simulate } from '../../src/simulator/simulation/simulate.ts'
+import { checkSynchronously } from '../../src/testing/fast-check/compatibility.ts'
 import * as exported from '../../src/testing/fast-check.ts'
 import { expectLawful } from './fast-check/arbitrary-laws.ts'
 import lock, { mutualExclusion, persistentLock } from './lock-server.ts'
@@ -28,27 +29,18 @@ test.prop({ plan: plans(persistentLock), seed: seeds() })('whatever the plan', (
 
 it('plain fc.assert ends in the script of the smallest plan, and its cause is the explanation', {
   tags: 'slow',
-}, () => {
+}, async () => {
   const faults = faultSchedules(['server', 'c1', 'c2'], { until: lock.until, victims: ['server'] })
   const property = fc.property(plans(lock, { faults }), (plan) => {
     expect(simulate(lock, { plan })).toUphold(mutualExclusion)
   })
-  const failure = thrownBy(() => fc.assert(property))
+  const failure = await fc.assert(property).catch((error) => error)
   expect(failure.message).toMatch(
     /Counterexample: \[nodes server c1 c2\n[^\n]*\nfault#1: at [^\n]* crash server for [^\n]*\]\n/,
   )
   const { message } = failure.cause as Error
   expect(stripVTControlCharacters(message)).toMatch(/^✗ mutual exclusion is violated at c\d after /)
 })
-
-function thrownBy(failing: () => void): Error {
-  try {
-    failing()
-  } catch (error) {
-    return error as Error
-  }
-  throw new Error('Nothing is thrown.')
-}
 
 const nodes = ['a', 'b', 'c', 'd', 'e']
 const isAscending = (numbers: readonly number[]) =>
@@ -179,10 +171,9 @@ it('faultSchedules shrinks an example that meets its constraints', () => {
   const schedules = fc.oneof(
     faultSchedules(nodes, { until: seconds(1), lastFor: [ms(100), ms(200)] }),
   )
-  const { counterexample } = fc.check(
-    fc.property(schedules, (faults) => faults.length === 0),
-    { examples: [[example]] },
-  )
+  const { counterexample } = checkSynchronously(schedules, (faults) => faults.length === 0, {
+    examples: [[example]],
+  })
   expect(counterexample).toEqual([[{ at: 0, fault: crash('b', { lasts: ms(100) }) }]])
 })
 

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check'
 import { expect } from 'vitest'
+import { checkSynchronously } from '../../../src/testing/fast-check/compatibility.ts'
 
 const foreignValues = [
   undefined,
@@ -30,19 +31,21 @@ export function expectLawful<Value>(
   const expectWithin = (value: Value) => {
     if (!isWithin(value)) expect.unreachable(`outside the constraints: ${JSON.stringify(value)}`)
   }
-  const samples = fc.sample(arbitrary, { seed: 1 })
-  expect(JSON.stringify(fc.sample(arbitrary, { seed: 1 }))).toBe(JSON.stringify(samples))
+  const samples = listSamples(arbitrary)
+  expect(samples).toHaveLength(numRuns)
+  expect(JSON.stringify(listSamples(arbitrary))).toBe(JSON.stringify(samples))
   samples.forEach(expectWithin)
 
   // Each pattern of failures leads the shrinker down another path.
   for (let seed = 1; seed <= numRuns / 4; seed++) {
     const seen: Value[] = []
-    const property = fc.property(arbitrary, (value) => {
+    const passes = (value: Value) => {
       seen.push(value)
       if (seen.length > 20_000) return true
       return seen.length > 1 && seen.length % (seed + 1) !== 0
-    })
-    expect(fc.check(property, { seed, numRuns: 1, unbiased: true }).failed).toBe(true)
+    }
+    const parameters = { seed, numRuns: 1 }
+    expect(checkSynchronously(fc.noBias(arbitrary), passes, parameters).failed).toBe(true)
     expect(seen.length).toBeLessThan(20_000)
     seen.forEach(expectWithin)
   }
@@ -51,4 +54,10 @@ export function expectLawful<Value>(
     expect(arbitrary.canShrinkWithoutContext(value), JSON.stringify(value)).toBe(false)
   for (const value of samples.filter((one) => arbitrary.canShrinkWithoutContext(one)).slice(0, 3))
     for (const shrunk of arbitrary.shrink(value, undefined).take(50)) expectWithin(shrunk.value)
+}
+
+function listSamples<Value>(arbitrary: fc.Arbitrary<Value>): Value[] {
+  const samples: Value[] = []
+  checkSynchronously(arbitrary, (value) => samples.push(value) > 0, { seed: 1 })
+  return samples
 }

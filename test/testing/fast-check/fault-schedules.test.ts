@@ -6,6 +6,7 @@ import { faultLabel } from '../../../src/simulator/faults/label.ts'
 import { validateFault } from '../../../src/simulator/faults/validate.ts'
 import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
 import { diskFaultKinds } from '../../../src/simulator/storage/disk.ts'
+import { checkSynchronously } from '../../../src/testing/fast-check/compatibility.ts'
 import { selectFaultKinds } from '../../../src/testing/fast-check/faults.ts'
 import { faultSchedules } from '../../../src/testing/fast-check.ts'
 
@@ -31,8 +32,10 @@ it('schedules stay within their budget and their time limit', async () => {
 
 it('every kind of fault is generated, is valid and has a duration in the requested range', {
   tags: 'slow',
-}, () => {
-  const drawn = fc.sample(faultSchedules(nodes, { ...all, lastFor: [ms(2), ms(90)] }), 60).flat()
+}, async () => {
+  const drawn = (
+    await fc.sample(faultSchedules(nodes, { ...all, lastFor: [ms(2), ms(90)] }), { numRuns: 60 })
+  ).flat()
   const labels = new Set(drawn.map(({ fault }) => faultLabel(fault)))
   const shapes = [
     'partition',
@@ -52,8 +55,8 @@ it('every kind of fault is generated, is valid and has a duration in the request
   }
 })
 
-it('only the victims are targeted', () => {
-  const drawn = fc.sample(
+it('only the victims are targeted', async () => {
+  const drawn = await fc.sample(
     faultSchedules(nodes, {
       until: seconds(1),
       victims: ['b'],
@@ -64,26 +67,23 @@ it('only the victims are targeted', () => {
   expect(new Set(targets)).toEqual(new Set(['b']))
 })
 
-it('some schedules are sparse and some are dense', { tags: 'slow' }, () => {
-  const lengths = fc
-    .sample(faultSchedules(nodes, { until: seconds(4) }), 100)
-    .map(({ length }) => length)
+it('some schedules are sparse and some are dense', { tags: 'slow' }, async () => {
+  const drawn = await fc.sample(faultSchedules(nodes, { until: seconds(4) }), { numRuns: 100 })
+  const lengths = drawn.map(({ length }) => length)
   expect(lengths.filter((length) => length <= 8).length).toBeGreaterThan(10)
   expect(lengths.filter((length) => length >= 64).length).toBeGreaterThan(10)
-  const few = fc.sample(
+  const few = await fc.sample(
     faultSchedules(nodes, { until: seconds(4), maxLength: 3, exclude: ['slow'] }),
-    50,
+    { numRuns: 50 },
   )
   expect(few.every((schedule) => schedule.length <= 3)).toBe(true)
 })
 
 it('a failing schedule shrinks to the one necessary fault, early and short', () => {
   const crashesB = ({ fault }: { fault: Fault }) => fault.type === 'crash' && fault.node === 'b'
-  const { counterexample } = fc.check(
-    fc.property(
-      faultSchedules(nodes, { until: seconds(4) }),
-      (schedule) => !schedule.some(crashesB),
-    ),
+  const { counterexample } = checkSynchronously(
+    faultSchedules(nodes, { until: seconds(4) }),
+    (schedule) => !schedule.some(crashesB),
     { seed: 3 },
   )
   expect(counterexample).toEqual([[{ at: 0, fault: { type: 'crash', node: 'b', lasts: ms(1) } }]])

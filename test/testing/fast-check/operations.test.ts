@@ -10,6 +10,7 @@ import { cluster } from '../../../src/simulator/node/define-node.ts'
 import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
 import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 import { simulate } from '../../../src/simulator/simulation/simulate.ts'
+import { checkSynchronously } from '../../../src/testing/fast-check/compatibility.ts'
 import {
   drawnOperations,
   keyValueOperations,
@@ -23,9 +24,9 @@ import {
 const clients = Object.keys(planOf(leaderCrashes, 1).operations)
 
 describe("a scenario's own operations", () => {
-  it('are generated in full or as a subsequence', () => {
+  it('are generated in full or as a subsequence', async () => {
     const client = clients[0]!
-    const drawn = fc.sample(drawnOperations(leaderCrashes, client), 40)
+    const drawn = await fc.sample(drawnOperations(leaderCrashes, client), { numRuns: 40 })
     const whole = planOf(leaderCrashes, 1).operations[client]!.length
     expect(drawn.some(({ length }) => length === whole)).toBe(true)
     expect(drawn.some(({ length }) => length < whole)).toBe(true)
@@ -34,11 +35,9 @@ describe("a scenario's own operations", () => {
   it('shrink to the necessary operations', () => {
     const isWrite = (operation: unknown) =>
       (operation as { input: { f: string } }).input.f !== 'read'
-    const failing = fc.check(
-      fc.property(
-        drawnOperations(leaderCrashes, clients[0]!),
-        (all) => all.filter(isWrite).length < 2,
-      ),
+    const failing = checkSynchronously(
+      drawnOperations(leaderCrashes, clients[0]!),
+      (all) => all.filter(isWrite).length < 2,
       { seed: 1 },
     )
     expect(failing.counterexample![0]).toHaveLength(2)

@@ -2,15 +2,16 @@ import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { ms } from '../../../src/simulator/kernel/time.ts'
 import { simulate } from '../../../src/simulator/simulation/simulate.ts'
+import { checkSynchronously } from '../../../src/testing/fast-check/compatibility.ts'
 import { pinnedNetworks, plans } from '../../../src/testing/fast-check.ts'
 import { persistentLock } from '../lock-server.ts'
 
 const nodes = ['server', 'c1', 'c2']
 
-it('drop, delay or duplicate some messages', () => {
-  const networks = fc.sample(
+it('drop, delay or duplicate some messages', async () => {
+  const networks = await fc.sample(
     pinnedNetworks(nodes, { latencyMax: ms(5), delayMax: ms(50), messages: 9 }),
-    50,
+    { numRuns: 50 },
   )
   const pins = networks.flatMap((network) => network.pins)
   expect(new Set(pins.map(({ arrivals }) => arrivals.length))).toEqual(new Set([0, 1, 2]))
@@ -30,16 +31,19 @@ it('make plans run deterministically', async () => {
 })
 
 it('shrink to the one necessary message', () => {
-  const { counterexample } = fc.check(
-    fc.property(pinnedNetworks(nodes), ({ pins }) =>
-      pins.every(({ arrivals }) => arrivals.length > 0),
-    ),
+  const { counterexample } = checkSynchronously(
+    pinnedNetworks(nodes),
+    ({ pins }) => pins.every(({ arrivals }) => arrivals.length > 0),
     { seed: 1 },
   )
   const dropped = { from: expect.any(String), to: expect.any(String), nth: 1, arrivals: [] }
   expect(counterexample).toEqual([{ latency: ms(1), pins: [dropped] }])
 })
 
-it('of a single node have nothing to pin', () => {
-  expect(fc.sample(pinnedNetworks(['n1']), 5).every(({ pins }) => pins.length === 0)).toBe(true)
+it('of a single node have nothing to pin', async () => {
+  expect(
+    (await fc.sample(pinnedNetworks(['n1']), { numRuns: 5 })).every(
+      ({ pins }) => pins.length === 0,
+    ),
+  ).toBe(true)
 })

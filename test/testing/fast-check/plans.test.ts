@@ -21,21 +21,21 @@ it('plans run, and the same way each time', { tags: 'slow' }, async () => {
   )
 })
 
-it('print as scripts', () => {
-  const [plan] = fc.sample(plans(short, { faults: fc.constant([]) }), { numRuns: 1, seed: 1 })
+it('print as scripts', async () => {
+  const [plan] = await fc.sample(plans(short, { faults: fc.constant([]) }), { numRuns: 1, seed: 1 })
   expect(fc.stringify(plan)).toBe(
     `nodes n1 n2 n3\nthe scenario's random network, with seed ${plan!.seed}`,
   )
 })
 
-it('are plain data that survives serialization', () => {
-  const [plan] = fc.sample(plans(short), 1)
+it('are plain data that survives serialization', async () => {
+  const [plan] = await fc.sample(plans(short), { numRuns: 1 })
   expect(JSON.parse(JSON.stringify(plan))).toEqual(plan)
 })
 
 describe('faults', () => {
-  it('are those that the scenario draws, or some of them', () => {
-    const drawn = fc.sample(plans(lock), 30).map(({ faults }) => faults)
+  it('are those that the scenario draws, or some of them', async () => {
+    const drawn = (await fc.sample(plans(lock), { numRuns: 30 })).map(({ faults }) => faults)
     const nodes = new Set(
       drawn.flat().map(({ fault }) => (fault.type === 'crash' ? fault.node : fault.type)),
     )
@@ -43,37 +43,37 @@ describe('faults', () => {
     expect(new Set(drawn.map(({ length }) => length)).size).toBeGreaterThan(3)
   })
 
-  it('leave no node down that the scenario brings back', () => {
+  it('leave no node down that the scenario brings back', async () => {
     const faults = [
       { at: ms(1), fault: crash('n1') },
       { at: ms(9), fault: { type: 'restart', node: 'n1' } as const },
     ]
-    for (const plan of fc.sample(plans({ ...short, faults }), 20))
+    for (const plan of await fc.sample(plans({ ...short, faults }), { numRuns: 20 }))
       expect(plan.faults.at(-1)).toEqual(faults[1])
   })
 
-  it('are empty for a scenario without faults', () => {
-    const drawn = fc.sample(plans({ ...short, faults: [] }), 20)
+  it('are empty for a scenario without faults', async () => {
+    const drawn = await fc.sample(plans({ ...short, faults: [] }), { numRuns: 20 })
     expect(drawn.every(({ faults }) => faults.length === 0)).toBe(true)
   })
 
-  it('can come from a custom arbitrary', () => {
+  it('can come from a custom arbitrary', async () => {
     const faults = faultSchedules(['n1'], { until: ms(5) })
-    const times = fc
-      .sample(plans(short, { faults }), 20)
-      .flatMap((plan) => plan.faults.map(({ at }) => at))
+    const times = (await fc.sample(plans(short, { faults }), { numRuns: 20 })).flatMap((plan) =>
+      plan.faults.map(({ at }) => at),
+    )
     expect(Math.max(...times)).toBeLessThan(ms(5))
   })
 })
 
-it('conditional faults are armed, or left out', () => {
+it('conditional faults are armed, or left out', async () => {
   const conditional = [
     { when: () => true, fault: crash('n1') },
     { when: () => true, fault: crash('n2') },
   ]
-  const armed = fc
-    .sample(plans({ ...short, faults: conditional }), 400)
-    .map(({ conditions }) => conditions.join())
+  const armed = (await fc.sample(plans({ ...short, faults: conditional }), { numRuns: 400 })).map(
+    ({ conditions }) => conditions.join(),
+  )
   expect(new Set(armed)).toEqual(new Set(['', '0', '1', '0,1']))
 })
 
@@ -91,7 +91,7 @@ it('the error for a node that takes no operations says what to declare', () => {
   )
 })
 
-it('the faults of a swarm scenario fit the parameters of their plan', () => {
+it('the faults of a swarm scenario fit the parameters of their plan', async () => {
   const idle = defineNode<object, { type: 'none' }>('idle', { initial: () => ({}) })
   const swarm = scenario({ servers: 5 }, ({ servers }) => ({
     title: 'A swarm',
@@ -100,7 +100,7 @@ it('the faults of a swarm scenario fit the parameters of their plan', () => {
     faults: [{ at: 1, fault: crash(`n${servers}`) }],
     until: 9,
   }))
-  const drawn = fc.sample(plans(swarm), 30)
+  const drawn = await fc.sample(plans(swarm), { numRuns: 30 })
   expect(new Set(drawn.map(({ parameters }) => parameters!.servers))).toEqual(new Set([1, 5]))
   for (const plan of drawn) {
     for (const { fault } of plan.faults)

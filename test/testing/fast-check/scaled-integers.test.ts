@@ -1,9 +1,10 @@
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { checkSynchronously } from '../../../src/testing/fast-check/compatibility.ts'
 import { scaledIntegers } from '../../../src/testing/fast-check/scaled-integers.ts'
 
-it('values are roughly log-uniform between the minimum and the maximum', () => {
-  const drawn = fc.sample(scaledIntegers(1, 1_000), 2_000)
+it('values are roughly log-uniform between the minimum and the maximum', async () => {
+  const drawn = await fc.sample(scaledIntegers(1, 1_000), { numRuns: 2_000 })
   expect(drawn.every((value) => value >= 1 && value <= 1_000)).toBe(true)
   const below = (limit: number) => drawn.filter((value) => value < limit).length / drawn.length
   expect(below(8)).toBeGreaterThan(0.2)
@@ -12,9 +13,9 @@ it('values are roughly log-uniform between the minimum and the maximum', () => {
 })
 
 it('a failing value shrinks to the smallest that fails', () => {
-  const { counterexample } = fc.check(
-    fc.property(scaledIntegers(1, 1_000), (value) => value < 300),
-    { seed: 1, numRuns: 1_000 },
-  )
+  const { counterexample } = checkSynchronously(scaledIntegers(1, 1_000), (value) => value < 300, {
+    seed: 1,
+    numRuns: 1_000,
+  })
   expect(counterexample).toEqual([300])
 })

@@ -16,6 +16,7 @@ import { cluster, defineNode } from '../../../src/simulator/node/define-node.ts'
 import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
 import { simulate } from '../../../src/simulator/simulation/simulate.ts'
 import { Simulation } from '../../../src/simulator/simulation/simulation.ts'
+import { checkSynchronously } from '../../../src/testing/fast-check/compatibility.ts'
 import lock, { client, lockIsHeld, mutualExclusion, persistentLock } from '../lock-server.ts'
 import { messageOf, withoutTokens } from './message-of.ts'
 
@@ -178,10 +179,12 @@ describe('a run', () => {
   it('is explained only when the message is read, because fast-check tries many failing runs', {
     tags: 'slow',
   }, () => {
-    const failing = fc.check(
-      fc.property(fc.nat(), (seed) => {
+    const failing = checkSynchronously(
+      fc.nat(),
+      (seed) => {
         expect(simulate(lock, { seed })).toUphold(mutualExclusion)
-      }),
+      },
+      {},
     )
     expect(failing.failed).toBe(true)
     expect(Object.getOwnPropertyDescriptor(failing.errorInstance, 'message')?.get).toBeDefined()

@@ -20,16 +20,17 @@ const checkers = [
 const names = (result: IsolationResult) => Object.keys(result.counts)
 
 /** Collects the anomaly names from many runs of a database, with fixed plans. */
-function collectAnomalies(
+async function collectAnomalies(
   data: 'lists' | 'registers',
   isolation: Isolation,
   bug: Bug | undefined,
   level: string,
-): Set<string> {
+): Promise<Set<string>> {
   const [, check] = checkers.find(([each]) => each === data)!
-  const found = fc
-    .sample(plans, { seed: 7, numRuns: cases(400, 240) })
-    .flatMap((plan) => names(check(runDatabase(plan, data, isolation, bug), { level })))
+  const drawn = await fc.sample(plans, { seed: 7, numRuns: cases(400, 240) })
+  const found = drawn.flatMap((plan) =>
+    names(check(runDatabase(plan, data, isolation, bug), { level })),
+  )
   return new Set(found)
 }
 
@@ -58,7 +59,7 @@ describe.each(checkers)('a database of %s', (data, check) => {
       }),
       { numRuns: cases(100) },
     )
-    expect(collectAnomalies(data, 'snapshot isolation', undefined, 'serializable')).toEqual(
+    expect(await collectAnomalies(data, 'snapshot isolation', undefined, 'serializable')).toEqual(
       new Set(['G2-item']),
     )
   })
@@ -76,35 +77,39 @@ describe.each(checkers)('a database of %s', (data, check) => {
       }),
       { numRuns: cases(100) },
     )
-    const found = collectAnomalies(data, 'read committed', undefined, 'serializable')
+    const found = await collectAnomalies(data, 'read committed', undefined, 'serializable')
     expect(found).toEqual(new Set(['internal', 'lost-update', 'G-single', 'G2-item']))
   })
 
-  it('without conflict checks loses updates', { tags: 'slow' }, () => {
+  it('without conflict checks loses updates', { tags: 'slow' }, async () => {
     expect(
-      collectAnomalies(data, 'snapshot isolation', 'lost update', 'snapshot-isolation'),
+      await collectAnomalies(data, 'snapshot isolation', 'lost update', 'snapshot-isolation'),
     ).toContain('lost-update')
   })
 
-  it('with dirty reads has aborted, intermediate and circular reads', { tags: 'slow' }, () => {
-    const found = collectAnomalies(data, 'read committed', 'dirty read', 'read-committed')
+  it('with dirty reads has aborted, intermediate and circular reads', {
+    tags: 'slow',
+  }, async () => {
+    const found = await collectAnomalies(data, 'read committed', 'dirty read', 'read-committed')
     for (const name of ['G1a', 'G1b', 'G1c']) expect(found).toContain(name)
   })
 })
 
 describe('a stale read', () => {
-  it('of a list is read skew only under session or real-time order', { tags: 'slow' }, () => {
-    expect(collectAnomalies('lists', 'serial', 'stale read', 'serializable')).toEqual(new Set())
-    const found = collectAnomalies('lists', 'serial', 'stale read', 'strict-serializable')
+  it('of a list is read skew only under session or real-time order', { tags: 'slow' }, async () => {
+    expect(await collectAnomalies('lists', 'serial', 'stale read', 'serializable')).toEqual(
+      new Set(),
+    )
+    const found = await collectAnomalies('lists', 'serial', 'stale read', 'strict-serializable')
     for (const name of found) expect(name).toMatch(/-(process|realtime)$/)
     expect(found).toContain('G-single-process')
     expect(found).toContain('G-single-realtime')
   })
 
-  it('of a register contradicts per-key linearizability', { tags: 'slow' }, () => {
-    expect(collectAnomalies('registers', 'serial', 'stale read', 'strict-serializable')).toContain(
-      'cyclic-versions',
-    )
+  it('of a register contradicts per-key linearizability', { tags: 'slow' }, async () => {
+    expect(
+      await collectAnomalies('registers', 'serial', 'stale read', 'strict-serializable'),
+    ).toContain('cyclic-versions')
   })
 })
 
