@@ -29,6 +29,7 @@ const originals: Readonly<Record<string, unknown>> = {
   'crypto.randomUUID': nodeCrypto.randomUUID,
   'crypto.randomBytes': nodeCrypto.randomBytes,
   'crypto.randomFillSync': nodeCrypto.randomFillSync,
+  'crypto.randomInt': nodeCrypto.randomInt,
 }
 
 /** The global through which the debugger's expressions reach this module. */

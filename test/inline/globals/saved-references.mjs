@@ -15,7 +15,7 @@ const saveFunctions = () => [
   promisify(crypto.generateKeyPair).bind(null, 'ed25519', {}),
 ]
 const savedEarly = saveFunctions()
-const [RealDate, now, random] = [Date, Date.now, Math.random]
+const [RealDate, now, random, randomInt] = [Date, Date.now, Math.random, crypto.randomInt]
 const { simulated } = await import(process.argv[2])
 const runOnce = (body) => simulated({ seed: 1, corpus: false }, body)
 
@@ -23,6 +23,7 @@ const leaks = [
   [() => new RealDate(), /real Date at/],
   [() => now(), /real Date.now at/],
   [() => random(), /real Math.random at/],
+  [() => randomInt(2), /real crypto.randomInt at/],
 ]
 const earlierTests = [
   () => {},
