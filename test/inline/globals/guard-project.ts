@@ -8,10 +8,9 @@ export const importOrders = ['before', 'after'] as const
  * lightcone, in every form, and fails if a guarded function escapes.
  * @param preamble Declares `test`, unless the runner has it as a global.
  */
-export function createGuardProject(preamble: string, hasSqlite: boolean): Record<string, string> {
-  const { sqlite: _ofThisNode, ...calls } = listCalls('', 0)
+export function createGuardProject(preamble: string): Record<string, string> {
+  const calls = listCalls('', 0)
   const modules = Object.entries(calls).map(([id, functions]) => [id, Object.keys(functions)])
-  if (hasSqlite) modules.push(['sqlite', ['backup', 'DatabaseSync']])
   const imports = modules.map(
     ([id, names], index) => `
       import default${index}, * as namespace${index} from 'node:${id}'

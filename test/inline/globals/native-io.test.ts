@@ -1,4 +1,4 @@
-// test/installed/newest.test.ts repeats this with Jest, and with a Node that has `node:sqlite`.
+// test/installed/newest.test.ts repeats this with Jest, and with other versions of Node.
 
 import { spawnSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
@@ -20,8 +20,7 @@ describe.each(['node', 'vitest'])('under %s', { tags: ['slow', 'posix'] }, (runn
         'vitest.config.mjs',
         'export default { test: { server: { deps: { external: [/dist/] } } } }',
       )
-      const hasSqlite = process.getBuiltinModule('node:sqlite')?.backup !== undefined
-      for (const [name, text] of Object.entries(createGuardProject(preamble, hasSqlite)))
+      for (const [name, text] of Object.entries(createGuardProject(preamble)))
         project.write(name, text)
       const { status, stderr } = spawnSync(process.execPath, [...args, `${order}.test.mjs`], {
         cwd: project.folder,
