@@ -16,17 +16,13 @@ it.each(files)(
   (file) => {
     const path = resolve('test/programs', file)
     const [args, env, stdin] = [['--port=7'], { GIVEN: 'yes', TZ: 'UTC' }, 'one\r\n\ntwo é']
-    const real = execFileSync(
-      process.execPath,
-      ['--experimental-websocket', '--no-warnings', path, ...args],
-      {
-        cwd: emptyFolder(),
-        env,
-        input: stdin,
-        encoding: 'utf8',
-        timeout: 100_000,
-      },
-    )
+    const real = execFileSync(process.execPath, ['--no-warnings', path, ...args], {
+      cwd: emptyFolder(),
+      env,
+      input: stdin,
+      encoding: 'utf8',
+      timeout: 100_000,
+    })
     expect(real).not.toContain('the case threw')
     const world = scenario({
       title: file,

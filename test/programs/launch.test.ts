@@ -108,7 +108,7 @@ describe('an addon that is not listed', () => {
 
 it('a missing global gets advice that can supply it', () => {
   expect(() => run('PerformanceMark')).not.toThrow('nodeVersion')
-  if ('Temporal' in globalThis) expect(() => run('Temporal.Now')).toThrow('through Date')
+  expect(() => run('Temporal.Now')).toThrow('through Date')
 })
 
 it("a missing global of Node is a usage error, and a misspelt one is the program's crash", () => {

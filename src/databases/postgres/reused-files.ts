@@ -95,10 +95,7 @@ export class ReusedFiles {
     return !this.readMarkedSizes().has(probeName)
   }
 
-  /**
-   * Returns the size of each marked file. The server reads them, because `statSync` of Node 20
-   * creates four dates, each of which can hit a breakpoint of `detectSavedReferences`.
-   */
+  /** Returns the size of each marked file. */
   private readMarkedSizes(): Map<string, number> {
     const [entries] = execute(
       this.control,

@@ -71,7 +71,7 @@ function withPosixDefault(convert: FileUrlConverter): FileUrlConverter {
 
 function toFileUrl(file: string): URL {
   const absolute = path.resolve(file)
-  // Node 20 for Windows would add a second slash.
+  // Node for Windows would add a second slash.
   if (absolute === '/') return new URL('file:///')
   return pathToFileURL(file.endsWith('/') ? `${absolute}/` : absolute, { windows: false })
 }

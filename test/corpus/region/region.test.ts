@@ -32,9 +32,7 @@ describe.each([
 
   it('so does code in a thread', async () => {
     const source = `(async () => {
-      const [module, hooks] = [require('node:module'), '${pathToFileURL('config/source-hooks.mjs')}']
-      if (module.registerHooks) module.registerHooks(await import(hooks))
-      else module.register(hooks)
+      require('node:module').registerHooks(await import('${pathToFileURL('config/source-hooks.mjs')}'))
       ${imports}
       const { withRegion } = await import('${regionUrl}')
       const probe = () => ${probe}

@@ -167,7 +167,7 @@ const name = process.argv[2]
 const options = { withHandlers: { holds: bodies.holds }, withLoop: { title: 'loop', continuations: 1000 } }
 await simulated(options[name] ?? {}, bodies[name])`
 
-/** Lets Node 20 import TypeScript. */
+/** Compiles TypeScript with a source map, as loaders do. */
 const hooks = `import { readFileSync } from 'node:fs'
 import { transformSync } from '${import.meta.resolve('rolldown/utils')}'
 export function load(url, context, next) {

@@ -323,7 +323,7 @@ class Money {
   }
 }
 
-/** Like the classes of Temporal, which Node.js 20 lacks. */
+/** Like the classes of Temporal. */
 class Instant extends Money {
   get [Symbol.toStringTag]() {
     return 'Temporal.Instant'
