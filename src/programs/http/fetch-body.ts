@@ -47,10 +47,14 @@ export function extractContent(source: unknown): { content: Content; type: strin
 }
 
 /** Its chunks are plain `Uint8Array`s, which lack the methods of `Buffer`. */
-function createStream(content: NonNullable<Content>): ReadableStream {
+function createStream(content: NonNullable<Content>, isReceived: boolean): ReadableStream {
   const { ReadableStream } = getWebStreams()
-  const toChunk = (value: unknown) => new Uint8Array(toBuffer(value as string))
-  if (isBuffered(content)) return ReadableStream.from(content.length > 0 ? [toChunk(content)] : [])
+  const copy = (value: unknown) => new Uint8Array(toBuffer(value as string))
+  if (isBuffered(content)) return ReadableStream.from(content.length > 0 ? [copy(content)] : [])
+  // Node.js passes the bytes of a program's own iterable on as they are.
+  const toChunk = isReceived
+    ? copy
+    : (value: unknown) => (value instanceof Uint8Array ? value : Buffer.from(value as string))
   const iterator = content[Symbol.asyncIterator]()
   const source = {
     pull: (controller: ReadableStreamDefaultController) =>
@@ -79,6 +83,8 @@ function readStream(source: ReadableStream): Promise<Buffer> {
 export class Body {
   /** Makes the body unreadable once it is aborted, even if all of the body has arrived. */
   signal: AbortSignal | undefined
+  /** Whether it has come from the network. */
+  isReceived = false
   private content: Content
   private webStream: ReadableStream | null
   private isTaken = false
@@ -102,7 +108,7 @@ export class Body {
 
   get stream(): ReadableStream | null {
     if (this.content === null || this.webStream !== null) return this.webStream
-    this.webStream = createStream(this.isTaken ? '' : this.content)
+    this.webStream = createStream(this.isTaken ? '' : this.content, this.isReceived)
     if (this.isTaken) this.webStream.getReader()
     return this.webStream
   }

@@ -165,6 +165,7 @@ function toResponse(
     headers.push([rawHeaders[index]!, rawHeaders[index + 1]!])
   const body = new Body(method === 'HEAD' || hasNoBody(status) ? null : decodeBody(head, content))
   body.signal = signal
+  body.isReceived = true
   return createResponse({
     status,
     statusText,

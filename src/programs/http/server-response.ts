@@ -1,4 +1,4 @@
-import { STATUS_CODES } from 'node:http'
+import { STATUS_CODES, validateHeaderName, validateHeaderValue } from 'node:http'
 import { createDate, now } from '../builtins/clocks.ts'
 import type { Socket } from '../sockets/socket.ts'
 import { createCodedError } from '../system-error.ts'
@@ -15,6 +15,9 @@ function formatDateHeader(): string {
     cachedDate = { second, line: `Date: ${createDate(second * 1_000).toUTCString()}\r\n` }
   return cachedDate.line
 }
+
+const createStatusError = (status: number) =>
+  createCodedError('ERR_HTTP_INVALID_STATUS_CODE', `Invalid status code: ${status}`, RangeError)
 
 /** `http.ServerResponse`. */
 export class ServerResponse extends OutgoingMessage {
@@ -40,12 +43,7 @@ export class ServerResponse extends OutgoingMessage {
   writeHead(statusCode: number, reason?: string | HeadersInput, headers?: HeadersInput): this {
     this._requireUnsent('write')
     const status = statusCode | 0
-    if (status < 100 || status > 999)
-      throw createCodedError(
-        'ERR_HTTP_INVALID_STATUS_CODE',
-        `Invalid status code: ${statusCode}`,
-        RangeError,
-      )
+    if (status < 100 || status > 999) throw createStatusError(statusCode)
     this.statusCode = status
     this.statusMessage =
       typeof reason === 'string' ? reason : this.statusMessage || STATUS_CODES[status] || 'unknown'
@@ -71,6 +69,25 @@ export class ServerResponse extends OutgoingMessage {
   detachSocket(socket: Socket): void {
     socket._httpMessage = null
     this.socket = null
+  }
+
+  writeInformation(status: number, headers?: HeadersInput | null, done?: () => void): void {
+    this._requireUnsent('write')
+    if (!Number.isInteger(status) || status < 100 || status > 199)
+      throw createCodedError(
+        'ERR_OUT_OF_RANGE',
+        `The value of "statusCode" is out of range. It must be >= 100 && <= 199. Received ${status}`,
+        RangeError,
+      )
+    if (status === 101) throw createStatusError(status)
+    const flat = (Array.isArray(headers) ? headers : Object.entries(headers ?? {})).flat()
+    let head = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'unknown'}\r\n`
+    for (let index = 0; index < flat.length; index += 2) {
+      validateHeaderName(flat[index])
+      validateHeaderValue(flat[index], flat[index + 1])
+      head += `${flat[index]}: ${flat[index + 1]}\r\n`
+    }
+    this._writeRaw(`${head}\r\n`, done)
   }
 
   writeContinue(done?: () => void): void {

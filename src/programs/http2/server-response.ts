@@ -203,7 +203,7 @@ export function defineResponse(host: Http2Host): ResponseClass {
   }
 
   forwardWritableProperties(Http2ServerResponse.prototype)
-  const refused = ['createPushResponse', 'writeContinue', 'writeEarlyHints']
+  const refused = ['createPushResponse', 'writeContinue', 'writeEarlyHints', 'writeInformation']
   refuseMethods(host, Http2ServerResponse, refused)
   return Http2ServerResponse
 }
