@@ -12,7 +12,7 @@ const sendId = (createId: () => string) =>
     await sim.sleep(100_000)
   })
 
-// Vite depends on it. `test/services` has the other versions, and uuid.
+// Vite depends on it. `test/services` has the other versions.
 it('the pool of nanoid is emptied before and after a run', async () => {
   const { nanoid } = createRequire(import.meta.resolve('vite'))('nanoid')
   const idsAfterwards = []
@@ -26,9 +26,8 @@ it('the pool of nanoid is emptied before and after a run', async () => {
   expect(idsAfterwards[0]).not.toBe(idsAfterwards[1])
 })
 
-// Mermaid depends on it.
 it("uuid's v7 follows the virtual clock in a run, and the real one outside", async () => {
-  const { v7 } = createRequire(import.meta.resolve('mermaid'))('uuid')
+  const { v7 } = createRequire(import.meta.url)('uuid')
   const readTime = (id: string) => Number.parseInt(id.slice(0, 13).replace('-', ''), 16)
   const before = v7()
   await sendId(() => {

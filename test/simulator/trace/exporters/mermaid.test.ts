@@ -7,23 +7,23 @@ import { Journal } from '../../../../src/simulator/trace/journal.ts'
 import { forgetfulVoters } from '../../../explore/shrink/forgetful-voters.ts'
 import { nodes, events as recorded } from './recorded.ts'
 
-/** Parses a diagram with Mermaid itself, into participants, arrows and notes. */
+/** Renders a diagram with Mermaid itself, and reads its participants, arrows and notes. */
 async function read(lines: Iterable<string>) {
-  const text = [...lines].join('\n')
-  await mermaid.parse(text)
-  const { db } = await mermaid.mermaidAPI.getDiagramFromText(text)
-  const { LINETYPE: kinds } = db as unknown as { LINETYPE: Record<string, number> }
-  const { getActors, getMessages } = db as unknown as {
-    getActors(): Map<string, { description: string }>
-    getMessages(): { from: string; to: string; message: string; type: number }[]
-  }
-  const nameOf = (type: number) => Object.keys(kinds).find((name) => kinds[name] === type)
-  return {
-    actors: [...getActors.call(db).values()].map(({ description }) => description),
-    messages: getMessages
-      .call(db)
-      .map(({ type, ...message }) => ({ ...message, type: nameOf(type) })),
-  }
+  const { svg, warnings } = await mermaid.render('diagram', [...lines].join('\n'))
+  expect(warnings).toEqual([])
+  const findGroups = (name: string) =>
+    [...svg.matchAll(new RegExp(`<g class="${name}".*?</g>`, 'gs'))].map(([group]) => group)
+  const readText = (group: string) => group.replace(/<.*?>/gs, '')
+  const readHeight = (group: string) => Number(/<text [^>]*\by="([\d.]+)"/.exec(group)![1])
+  const readArrow = (group: string) =>
+    group.includes('<polyline') ? 'CROSS' : group.includes('dasharray') ? 'DOTTED' : 'SOLID'
+  const messages = findGroups('(?:message|note-over)')
+    .sort((first, second) => readHeight(first) - readHeight(second))
+    .map((group) => {
+      const [, from, to] = /data-id="m:(\w+)&gt;(\w+)/.exec(group) ?? []
+      return { from, to, message: readText(group), type: from ? readArrow(group) : 'NOTE' }
+    })
+  return { actors: findGroups('actor-top').map(readText), messages }
 }
 
 it('Mermaid reads a diagram with all nodes and all events, in order', {
@@ -35,7 +35,7 @@ it('Mermaid reads a diagram with all nodes and all events, in order', {
   const messages = all.filter(({ message }) => !message.includes(' sends '))
   expect(actors).toEqual(nodes)
   expect(messages.length).toBe(events.length)
-  const arrows = { deliver: 'SOLID', lost: 'SOLID_CROSS', corrupted: 'DOTTED' } as const
+  const arrows = { deliver: 'SOLID', lost: 'CROSS', corrupted: 'DOTTED' } as const
   for (const [index, { type, from, to, message }] of messages.entries()) {
     const { kind, node, peer } = events[index]!
     expect(type).toBe(node && peer && kind in arrows ? arrows[kind as keyof typeof arrows] : 'NOTE')
