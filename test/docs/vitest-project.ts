@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process'
-import { resolve } from 'node:path'
+import { readFileSync, rmSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { BuiltCommand } from '../cli/built-command.ts'
 import { builtPackage } from '../cli/built-package.ts'
@@ -16,10 +17,12 @@ export function createVitestProject(project = new BuiltCommand()) {
   project.write('package.json', '{ "type": "module" }')
   return (files, ...filters: string[]) => {
     for (const [name, text] of Object.entries(files)) project.write(name, text)
-    const vitest = [resolve('node_modules/vitest/vitest.mjs'), 'run', '--reporter=json', ...filters]
+    const report = join(project.folder, 'report.json')
+    rmSync(report, { force: true })
+    const args = ['run', '--reporter=json', `--outputFile=${report}`, ...filters]
+    const vitest = [resolve('node_modules/vitest/vitest.mjs'), ...args]
     const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: undefined }
-    return JSON.parse(
-      spawnSync(process.execPath, vitest, { cwd: project.folder, env, encoding: 'utf8' }).stdout,
-    )
+    spawnSync(process.execPath, vitest, { cwd: project.folder, env })
+    return JSON.parse(readFileSync(report, 'utf8'))
   }
 }
