@@ -19,6 +19,17 @@ const read = (name: string, release = '5c2a81a') =>
 const splitLines = (text: string) => text.trim().split('\n')
 const parseLines = (text: string) => splitLines(text).map((line) => JSON.parse(line))
 
+/**
+ * A run with inline `fetch` depends on the version of Node.js, and these releases ran on Node 20.
+ * For such runs, this returns the hash that 059eb116a gives on Node 26.
+ */
+function readHashes(name: string, release: string): string[] {
+  const withFetch = splitLines(read('fetch-hashes.txt', 'node-26'))
+  return splitLines(read(name, release)).map(
+    (line) => withFetch.find((other) => other.split(':')[0] === line.split(':')[0]) ?? line,
+  )
+}
+
 /** Creates a project with the files that a release wrote, and the scenarios that they refer to. */
 function createProject(release: string): BuiltCommand {
   const command = new BuiltCommand()
@@ -253,7 +264,7 @@ describe('the further files of df7c8c45c', { tags: 'slow' }, () => {
 
   test("failures of a store's episode, a long run and faults of files replay with their hashes", () => {
     const stderr = runTests(createProject('df7c8c45c'), 'further.test.ts')
-    expect(listHashes(stderr)).toEqual(splitLines(readReleased('further-hashes.txt')))
+    expect(listHashes(stderr)).toEqual(readHashes('further-hashes.txt', 'df7c8c45c'))
     for (const folder of readdirSync('test/released/df7c8c45c/__failures__/further.test.ts'))
       expect(stderr).toMatch(new RegExp(`saved failure.*${folder}.*\\.json.* fails`, 'i'))
   })
@@ -262,7 +273,7 @@ describe('the further files of df7c8c45c', { tags: 'slow' }, () => {
     const project = new BuiltCommand()
     project.write('tokens.json', readReleased('inline-tokens.json'))
     const stderr = runTests(project, 'further.test.ts')
-    expect(listHashes(stderr)).toEqual(splitLines(readReleased('further-hashes.txt')))
+    expect(listHashes(stderr)).toEqual(readHashes('further-hashes.txt', 'df7c8c45c'))
   })
 
   test('failures at a streamed write and at a large one still fail in their own runs', () => {
@@ -304,7 +315,7 @@ describe('the further files of 8ad77e966', { tags: 'slow' }, () => {
     const file = `${name}.test.ts`
     const source = readReleased(`${file}.txt`)
     const stderr = runInlineTests(createProjectWithPrograms('8ad77e966'), file, source, ...flags)
-    expect(listHashes(stderr)).toEqual(splitLines(readReleased(`${name}-hashes.txt`)))
+    expect(listHashes(stderr)).toEqual(readHashes(`${name}-hashes.txt`, '8ad77e966'))
     for (const title of readdirSync(`${folder}/__failures__/${file}`))
       expect(stderr).toMatch(new RegExp(`saved failure.*${title}.*\\.json.* fails`, 'i'))
   })
@@ -320,7 +331,7 @@ describe('the further files of 059eb116a', { tags: 'slow' }, () => {
   test('failures of changes of membership replay with their hashes', () => {
     const source = read('stores.test.ts.txt', '059eb116a')
     const stderr = runInlineTests(createProjectWithPrograms('059eb116a'), 'stores.test.ts', source)
-    expect(listHashes(stderr)).toEqual(splitLines(read('stores-hashes.txt', '059eb116a')))
+    expect(listHashes(stderr)).toEqual(readHashes('stores-hashes.txt', '059eb116a'))
     for (const title of readdirSync('test/released/059eb116a/__failures__/stores.test.ts'))
       expect(stderr).toMatch(new RegExp(`saved failure.*${title}.*\\.json.* fails`, 'i'))
   })
