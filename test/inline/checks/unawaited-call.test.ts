@@ -1,10 +1,12 @@
 // test/installed has the same check for Jest.
 
 import { spawnSync } from 'node:child_process'
-import { resolve } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { BuiltCommand } from '../../cli/built-command.ts'
 import { builtPackage } from '../../cli/built-package.ts'
+import { createVitestProject } from '../../docs/vitest-project.ts'
+
+const importLine = "import { simulated } from 'lightcone/inline'\n"
 
 function runInProject(source: string, args: readonly string[]) {
   const project = new BuiltCommand()
@@ -13,7 +15,7 @@ function runInProject(source: string, args: readonly string[]) {
   project.link('node_modules/vitest', 'node_modules/vitest')
   const config = 'export default { test: { server: { deps: { external: [/dist/] } } } }'
   project.write('vitest.config.mjs', config)
-  project.write('a.test.mjs', `import { simulated } from 'lightcone/inline'\n${source}`)
+  project.write('a.test.mjs', `${importLine}${source}`)
   return spawnSync(process.execPath, args, { cwd: project.folder, encoding: 'utf8' })
 }
 
@@ -22,8 +24,7 @@ it('a test or file that ends before its simulation fails', { tags: 'slow' }, () 
     test('awaits', () => simulated({ seeds: 1 }, () => {}))
     test('forgets', () => void simulated({ seeds: 1e9 }, () => {}))
     test.concurrent('is unknown', () => void simulated({ title: 'last' }, () => {}))`
-  const args = [resolve('node_modules/vitest/vitest.mjs'), 'run', '--reporter=json']
-  const [file] = JSON.parse(runInProject(source, args).stdout).testResults
+  const [file] = createVitestProject()({ 'a.test.mjs': `${importLine}${source}` }).testResults
   expect(file.assertionResults.map(({ status }) => status)).toEqual(['passed', 'failed', 'passed'])
   expect(file.assertionResults[1].failureMessages[0]).toContain('The test ended before')
   expect(file.message).toMatch(/The file ended before .*\('last'\)/)
