@@ -7,7 +7,7 @@ import { minVersion } from 'semver'
 import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest'
 import { extractFiles, readManual } from '../docs/pages.ts'
 import { scenarioPaths } from '../scenarios/scenario-paths.ts'
-import { Consumer, readGuideLock, watchModeCases } from './consumer.ts'
+import { Consumer, lowestNodeVersion, readGuideLock, watchModeCases } from './consumer.ts'
 
 // Tests that need a real npm install. They take minutes and need a registry, so they run with
 // `npm run test:installed`, not `npm test`.
@@ -116,48 +116,38 @@ describe('installed from a git URL', () => {
   })
 })
 
-describe('installed from its tarball with the latest dependencies', () => {
-  const versions = ['20', '22', '24', '26']
+/** Runs test files of this repository, in `root`, and throws with the output if one fails. */
+function expectTestsToPass(node: string, root: string, ...filters: string[]): void {
+  const args = ['node_modules/vitest/vitest.mjs', 'run', ...filters]
+  expect(execFileSync(node, args, { cwd: root, encoding: 'utf8' })).toContain('passed')
+}
+
+function installWithMajor(major: string): Consumer {
+  const consumer = newConsumer()
+  const packages = ['vitest', '@vitest/coverage-v8', 'fast-check'].map((name) => `${name}@${major}`)
+  consumer.run('npm', 'install', tarball, ...packages, '@types/node')
+  return consumer
+}
+
+describe.each([
+  { major: '4', typeParameters: 'T = any', result: 'T' },
+  { major: '5', typeParameters: 'R, T', result: 'R' },
+])('installed with vitest and fast-check $major', ({ major, typeParameters, result }) => {
   let consumer: Consumer
-  const getBinFolder = (version: string) =>
-    join(consumer.folder, `node_modules/node-${version}/bin`)
 
   beforeAll(() => {
-    consumer = newConsumer()
-    const platform = `node-${process.platform}-${process.arch}`
-    const nodes = versions.map((version) => `node-${version}@npm:${platform}@${version}`)
-    consumer.run('npm', 'install', ...nodes)
-    // On an older Node, npm installs an older vitest.
-    consumer.useNode(getBinFolder('24'))
-    const packages = ['vitest', '@vitest/coverage-v8', 'fast-check', '@types/node']
-    consumer.run('npm', 'install', tarball, ...packages)
+    consumer = installWithMajor(major)
   })
 
   it('has its command and its modules', () => expectCommandAndImport(consumer))
 
-  it('has its matchers in vitest 5', () => {
-    const file = join(consumer.folder, 'node_modules/vitest/package.json')
-    expect(JSON.parse(readFileSync(file, 'utf8')).version).toMatch(/^5\./)
-    expectMatchers(consumer)
-  })
+  it('has its matchers', () => expectMatchers(consumer))
 
-  it("passes this repository's inline tests under vitest 5", () => {
-    const root = copyRepository()
-    mkdirSync(join(root, 'node_modules'))
-    for (const name of readdirSync('node_modules').filter((it) => !it.startsWith('.'))) {
-      const owner = ['vitest', '@vitest'].includes(name) ? consumer.folder : '.'
-      symlinkSync(resolve(owner, 'node_modules', name), join(root, 'node_modules', name))
-    }
-    const args = ['node_modules/vitest/vitest.mjs', 'run', 'test/inline', 'test/entries/inline']
-    const node = join(getBinFolder('24'), 'node')
-    expect(execFileSync(node, args, { cwd: root, encoding: 'utf8' })).toContain('passed')
-  })
-
-  it('has matcher types that merge with those of vitest 5', () => {
+  it("has matcher types that merge with vitest's", () => {
     const source = [
       `import { expect } from 'vitest'`,
       `import 'lightcone/vitest'`,
-      `declare module 'vitest' { interface Matchers<R, T> { toBeEven: () => R } }`,
+      `declare module 'vitest' { interface Matchers<${typeParameters}> { toBeEven: () => ${result} } }`,
       `export const later: Promise<void> = expect(Promise.resolve(1)).resolves.toUphold('safety')`,
     ]
     consumer.write('own-matcher.ts', source.join('\n'))
@@ -172,34 +162,81 @@ describe('installed from its tarball with the latest dependencies', () => {
     ]
     consumer.run('node', resolve('node_modules/typescript/bin/tsc'), ...options, 'own-matcher.ts')
   })
+})
 
-  it.each(versions)('has the same runs on Node %s', (version) => {
-    const node = join(getBinFolder(version), 'node')
-    expect(consumer.run(node, '--version')).toMatch(new RegExp(`^v${version}\\.`))
-    expectSameHashes(consumer, node)
+describe("this repository's tests pass", () => {
+  /** Returns a copy of the repository in which the named packages have version 4. */
+  function downgrade(...packages: string[]): string {
+    const { folder } = installWithMajor('4')
+    const root = copyRepository()
+    mkdirSync(join(root, 'node_modules'))
+    for (const name of readdirSync('node_modules').filter((it) => !it.startsWith('.'))) {
+      const source = resolve(packages.includes(name) ? folder : '.', 'node_modules', name)
+      const target = join(root, 'node_modules', name)
+      // Through a link, `@fast-check/vitest` would import the original's vitest.
+      if (name === '@fast-check') cpSync(source, target, { recursive: true })
+      else symlinkSync(source, target)
+    }
+    return root
+  }
+
+  it('under vitest 4', () => {
+    const filters = [
+      'test/inline',
+      'test/entries/inline',
+      'test/testing/vitest/',
+      'test/testing/fast-check.test',
+    ]
+    expectTestsToPass('node', downgrade('vitest', '@vitest'), ...filters)
   })
 
-  it('emulates the built-in modules of the newest Node', () => {
-    const node = join(getBinFolder(versions.at(-1)!), 'node')
-    const args = ['node_modules/vitest/vitest.mjs', 'run', 'test/programs/builtins.test.ts']
-    expect(execFileSync(node, args, { encoding: 'utf8' })).toContain('passed')
+  it('with fast-check 4', () => {
+    const inline = ['generated-workload', 'nested-commands', 'operation-text', 'saved-operations']
+    const filters = [
+      'test/testing/fast-check/',
+      ...inline.map((name) => `test/inline/generated/${name}`),
+    ]
+    expectTestsToPass('node', downgrade('fast-check'), ...filters)
+  })
+})
+
+describe.each([lowestNodeVersion, 'latest'])('installed from its tarball on Node %s', (version) => {
+  let consumer: Consumer
+  let node: string
+
+  beforeAll(() => {
+    consumer = newConsumer()
+    consumer.run('npm', 'install', tarball)
+    node = join(consumer.installNode(version), 'node')
   })
 
-  it.each(versions)("survives a stall's probe and a report's breakpoints on Node %s", (version) => {
-    const node = join(getBinFolder(version), 'node')
+  it('has the same runs', () => expectSameHashes(consumer, node))
+
+  it("survives a stall's probe and a report's breakpoints", () => {
     const files = ['test/runner/threads/stalled-code', 'test/runner/debugger/method-finder']
-    const args = ['node_modules/vitest/vitest.mjs', 'run', ...files]
-    expect(execFileSync(node, args, { encoding: 'utf8' })).toContain('passed')
+    expectTestsToPass(node, '.', ...files)
   })
 
-  it.each(versions)('drains microtasks for inline tests on Node %s', (version) => {
+  it('emulates the built-in modules', () =>
+    expectTestsToPass(node, '.', 'test/programs/builtins.test.ts'))
+
+  it('drains microtasks for inline tests', () => {
     consumer.copy('test/installed/inline.mjs', 'inline.mjs')
-    const output = consumer.run(join(getBinFolder(version), 'node'), 'inline.mjs')
-    expect(output).toBe(consumer.run(join(getBinFolder('20'), 'node'), 'inline.mjs'))
+    const output = consumer.run(node, 'inline.mjs')
+    expect(output).toBe(consumer.run('node', 'inline.mjs'))
     expect(output).toMatch(/^[0-9a-f]{16}\n$/)
     // `require` refuses a top-level await, which would let later imports save the real globals.
-    consumer.run(join(getBinFolder(version), 'node'), '-e', "require('lightcone/inline')")
+    consumer.run(node, '-e', "require('lightcone/inline')")
   })
+})
+
+it.each(['20', '24'])('Node %s gets an error that names the required version', (version) => {
+  const consumer = newConsumer()
+  consumer.run('npm', 'install', tarball)
+  const node = join(consumer.installNode(version), 'node')
+  const error = /does not support Node\.js .* with Node\.js 26 or later/
+  expect(() => consumer.run(node, 'node_modules/.bin/lightcone', 'run')).toThrow(error)
+  expect(() => consumer.run(node, '--import=lightcone/inline', '--eval=0')).toThrow(error)
 })
 
 describe("installed with Yarn Plug'n'Play", () => {
@@ -268,7 +305,7 @@ describe('installed with the lowest versions that it allows', () => {
     })
     const lowest = ranges.map(([name, range]) => [name, minVersion(range)!.version])
     // The first vitest 4 allows later releases of vite 7 than it works with.
-    consumer = newConsumer({ ...Object.fromEntries(lowest), vite: '7.1.12', '@types/node': '20' })
+    consumer = newConsumer({ ...Object.fromEntries(lowest), vite: '7.1.12', '@types/node': '26' })
     consumer.run('npm', 'install', tarball)
     const installed = lowest.map(([name]) => {
       const file = join(consumer.folder, 'node_modules', name!, 'package.json')

@@ -11,7 +11,11 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join, resolve } from 'node:path'
+import { minVersion } from 'semver'
 import { extractFiles, readManual } from '../docs/pages.ts'
+
+const { engines } = JSON.parse(readFileSync('package.json', 'utf8'))
+export const lowestNodeVersion = minVersion(engines.node)!.version
 
 export interface VitestReport {
   readonly numPassedTests: number
@@ -38,6 +42,13 @@ export class Consumer {
   /** Copies a file or folder from this repository. */
   copy(path: string, to: string): void {
     cpSync(path, join(this.folder, to), { recursive: true })
+  }
+
+  /** Installs a version of Node.js from npm, and returns the folder of its executable. */
+  installNode(version: string): string {
+    const name = `node-${version}`
+    this.run('npm', 'install', `${name}@npm:node-${process.platform}-${process.arch}@${version}`)
+    return join(this.folder, 'node_modules', name, 'bin')
   }
 
   /** Puts the Node.js in `folder` first on the PATH. */

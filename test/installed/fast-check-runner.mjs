@@ -41,10 +41,14 @@ test('an interruption before the first plan is no pass', () => {
 })
 
 // This comes last, because a global plugin cannot be removed.
-test('an asynchronous plugin is refused, and no plan runs later', async () => {
+test('an asynchronous hook is refused, and no plan runs later', async () => {
   let count = 0
-  fc.installGlobalPlugin(fc.beforeEach(async () => {}))
-  expect(() => check(subject, { assert: () => ++count > 0 })).toThrow('is synchronous')
+  const isVersion4 = fc.__version.startsWith('4.')
+  if (isVersion4) fc.configureGlobal({ asyncBeforeEach: async () => {} })
+  else fc.installGlobalPlugin(fc.beforeEach(async () => {}))
+  expect(() => check(subject, { assert: () => ++count > 0 })).toThrow(
+    isVersion4 ? "can't be set when running synchronous" : 'is synchronous',
+  )
   await new Promise(setImmediate)
   expect(count).toBe(0)
 })

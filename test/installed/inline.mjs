@@ -44,16 +44,9 @@ const failures = [
   [() => savedNow(), /real Date.now at inline.mjs/],
   [() => [Promise.reject(new Error('unhandled'))], /^unhandled/],
   [async () => await new Promise(() => {}), /test waits at inline.mjs/],
+  [() => navigator.locks.request('leader', () => {}), /used navigator.locks at .*browser-tabs.md/],
+  [() => navigator.locks.query(), /used navigator.locks at/],
 ]
-// Since Node.js 24.5.
-if (globalThis.navigator?.locks)
-  failures.push(
-    [
-      () => navigator.locks.request('leader', () => {}),
-      /used navigator.locks at .*browser-tabs.md/,
-    ],
-    [() => navigator.locks.query(), /used navigator.locks at/],
-  )
 for (const [body, message] of failures) await assert.rejects(simulated(options, body), { message })
 
 await simulated({ seeds: 2 }, async (sim) => {

@@ -260,7 +260,7 @@ describe('loaders with a cache', () => {
     ['tsx', ['--import', 'tsx'], ''],
     ['jiti', [], "load = require('jiti').createJiti(__filename)"],
     ['Babel', [], "require('@babel/register')({ extensions: ['.ts'] })"],
-    ["Node's compile cache", [], "require('node:module').enableCompileCache?.('compile-cache')"],
+    ["Node's compile cache", [], "require('node:module').enableCompileCache('compile-cache')"],
   ])('%s loads a module in a node, which cannot write a file', (name, flags, register) => {
     const extension = name.startsWith('Node') ? 'cjs' : 'ts'
     // No cache has seen these texts.
