@@ -1,4 +1,4 @@
-// Needs Go 1.26, Python, and the adapters that `.ci/run long languages` builds.
+// Needs Go 1.27, Python 3.15, and the adapters that `.ci/run long languages` builds.
 
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
@@ -89,7 +89,7 @@ it.each([
   ['os', 'os.ReadFile("go.mod")'],
   ['net', 'net.Listen("unix", "socket")'],
 ])('the Go overlay refuses I/O through %s', async (module, call) => {
-  project.write('go.mod', 'module program\ngo 1.21\n')
+  project.write('go.mod', 'module program\ngo 1.27\n')
   project.write('main.go', `package main\nimport "${module}"\nfunc main() { ${call} }\n`)
   project.write(
     'io.ts',
@@ -104,8 +104,8 @@ export default scenario({ title: 'I/O', nodes: { n1: external(['./program'], loc
 })
 
 it('the Go overlay refuses another version', () => {
-  project.write('bin/go', `#!/bin/sh\necho '{"GOVERSION":"go1.27.0","GOOS":"linux"}'\n`)
+  project.write('bin/go', `#!/bin/sh\necho '{"GOVERSION":"go1.28.0","GOOS":"linux"}'\n`)
   spawnSync('chmod', ['+x', join(project.folder, 'bin/go')])
   const result = buildInLockstep({ PATH: join(project.folder, 'bin') })
-  expect(result).toMatchObject({ status: 1, stderr: expect.stringContaining('go1.27.0') })
+  expect(result).toMatchObject({ status: 1, stderr: expect.stringContaining('go1.28.0') })
 })

@@ -29,9 +29,9 @@ const runGo = (...args) => execFileSync('go', args, { encoding: 'utf8' }).trim()
 const [output] = process.argv.slice(2)
 if (output === undefined) fail('Usage: node build.mjs <output file>')
 const { GOROOT, GOVERSION, GOOS } = JSON.parse(runGo('env', '-json'))
-if (!GOVERSION.startsWith('go1.26.') || GOOS !== 'linux')
+if (!GOVERSION.startsWith('go1.27.') || GOOS !== 'linux')
   fail(
-    `The overlay patches the runtime of Go 1.26 for Linux, but this is ${GOVERSION} for ${GOOS}.`,
+    `The overlay patches the runtime of Go 1.27 for Linux, but this is ${GOVERSION} for ${GOOS}.`,
   )
 
 const folder = mkdtempSync(join(tmpdir(), 'lockstep-'))

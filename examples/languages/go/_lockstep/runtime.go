@@ -20,7 +20,8 @@ func write(fd uintptr, p unsafe.Pointer, n int32) int32 { return write1(fd, p, n
 func LockstepSeed(seed uint64) {
 	thread := getg().m
 	thread.chacha8.Init64([4]uint64{seed})
-	thread.cheaprand = rand()
+	thread.cheaprand = uint32(rand())
+	thread.cheaprand64 = rand()
 	thread.p.ptr().schedtick = 1
 }
 

@@ -2,8 +2,8 @@
 
 use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::storage::{Entry, Snapshot, StopSign, Storage, StorageOp, StorageResult};
-use serde::{de::DeserializeOwned, Deserialize, Serialize};
-use serde_json::{json, Map, Value};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde_json::{Map, Value, json};
 use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::atomic::{AtomicBool, Ordering};

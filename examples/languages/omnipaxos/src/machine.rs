@@ -1,6 +1,6 @@
 //! The state machine of lightcone's suite for replicated logs.
 
-use serde_json::{json, Value};
+use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 /// A list to which clients append, with the latest sequence number of each session.

@@ -3,11 +3,11 @@
 mod disk;
 mod machine;
 
-use disk::{Disk, Request, Writes, USES_SNAPSHOTS};
+use disk::{Disk, Request, USES_SNAPSHOTS, Writes};
 use machine::Machine;
-use omnipaxos::{util::LogEntry, ClusterConfig, OmniPaxos, ServerConfig};
+use omnipaxos::{ClusterConfig, OmniPaxos, ServerConfig, util::LogEntry};
 use serde::Serialize;
-use serde_json::{json, Map, Value};
+use serde_json::{Map, Value, json};
 use std::sync::atomic::Ordering;
 
 const TICK_MICROS: [u32; 2] = [140_000, 150_000];

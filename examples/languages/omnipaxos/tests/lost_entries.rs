@@ -1,7 +1,7 @@
 //! Shows the loss of decided entries without lightcone, on the library's own storage.
 
 use omnipaxos::storage::{Entry, Snapshot};
-use omnipaxos::{util::LogEntry, ClusterConfig, OmniPaxos, ServerConfig};
+use omnipaxos::{ClusterConfig, OmniPaxos, ServerConfig, util::LogEntry};
 use omnipaxos_storage::memory_storage::MemoryStorage;
 use serde::{Deserialize, Serialize};
 
