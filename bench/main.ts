@@ -4,9 +4,14 @@ import { spawnSync } from 'node:child_process'
 /** Arguments of `node`. */
 type Command = readonly string[]
 
-const npm = (...args: string[]): Command => [process.env.npm_execpath!, ...args]
-const install = (folder: string, ...flags: string[]) =>
-  npm('ci', '--prefix', folder, '--ignore-scripts', ...flags)
+const install = (folder: string, ...flags: string[]): Command => [
+  process.env.npm_execpath!,
+  'ci',
+  '--prefix',
+  folder,
+  '--ignore-scripts',
+  ...flags,
+]
 const script = (name: string): Command => ['node_modules/jiti/lib/jiti-cli.mjs', `bench/${name}.ts`]
 
 const benchmarks: Record<string, { readonly prepare?: Command; readonly run: Command }> = {
@@ -31,10 +36,7 @@ const benchmarks: Record<string, { readonly prepare?: Command; readonly run: Com
   replication: { run: script('replication') },
   saved: { run: script('saved') },
   search: { run: script('search-scores') },
-  services: {
-    prepare: install('test/services'),
-    run: npm('run', 'bench', '--prefix', 'test/services', '--'),
-  },
+  services: { prepare: install('test/services'), run: ['test/services/benchmark.mjs'] },
   'set-up': { prepare: install('test/servers', '--omit=dev'), run: script('set-up') },
   sqlite: { prepare: install('test/sqlite'), run: ['test/sqlite/benchmark.mjs'] },
   steps: { run: script('steps') },
