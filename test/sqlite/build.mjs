@@ -1,4 +1,4 @@
-// Compiles better-sqlite3 if this Node.js needs a version that comes without binaries.
+// Compiles the selected version of better-sqlite3 if it comes without binaries.
 
 import { execSync } from 'node:child_process'
 import { existsSync } from 'node:fs'

@@ -1,10 +1,8 @@
 import { fileURLToPath } from 'node:url'
 
-const isNode20 = process.version.startsWith('v20.')
+export const drivers = ['better-sqlite3', 'node:sqlite']
 
-export const drivers = isNode20 ? ['better-sqlite3'] : ['better-sqlite3', 'node:sqlite']
-
-/** The folder of the newest better-sqlite3 that runs on this Node.js. */
+/** The folder of the newest better-sqlite3, or of the alias that `BETTER_SQLITE3` names. */
 export const betterSqlite3 = fileURLToPath(
-  new URL(`node_modules/better-sqlite3${isNode20 ? '-12' : ''}`, import.meta.url),
+  new URL(`node_modules/${process.env.BETTER_SQLITE3 ?? 'better-sqlite3'}`, import.meta.url),
 )
