@@ -8,8 +8,9 @@ import { integer, pgTable } from 'drizzle-orm/pg-core'
 import { runMigrations, run as runWorker } from 'graphile-worker'
 import { ms, seconds } from 'lightcone'
 import { postgres, redis } from 'lightcone/databases'
+import { program } from 'lightcone/host'
 import { simulated } from 'lightcone/inline'
-import PgBoss from 'pg-boss'
+import { PgBoss } from 'pg-boss'
 import { createClient } from 'redis'
 import { expect, it } from 'vitest'
 import { connect, schema } from '../plain-servers.mjs'
@@ -65,7 +66,7 @@ it('Prisma commits a transaction', () => {
 
 it('pg-boss installs its schema, and runs a delayed job', () =>
   run(async (sim) => {
-    const boss = await new PgBoss(connectionString).start()
+    const boss = await new PgBoss({ connectionString, registerInstance: false }).start()
     const times = []
     await boss.createQueue('mail')
     await boss.send('mail', {}, { startAfter: 10 })
@@ -73,6 +74,14 @@ it('pg-boss installs its schema, and runs a delayed job', () =>
     await sim.until(() => times.length > 0)
     expect(times[0]).toBeGreaterThan(10_000)
   }))
+
+it('pg-boss runs a job with its default options in a program', () => {
+  const api = program('./boss.mjs', { nodeVersion: process.version })
+  return run(async (sim) => {
+    sim.node('api', api)
+    expect(await (await fetch('http://api')).json()).toEqual({ to: 'alice' })
+  })
+})
 
 it('graphile-worker retries a job', () =>
   run(async (sim) => {
