@@ -6,7 +6,8 @@ import http from 'node:http'
 import { text } from 'node:stream/consumers'
 
 export const httpClients = {
-  'node-fetch': (fetch, timeout) => async (url) => (await fetch(url, { timeout })).text(),
+  'node-fetch': (exports, timeout) => async (url) =>
+    (await exports.default(url, { signal: AbortSignal.timeout(timeout) })).text(),
   'make-fetch-happen': (fetch, timeout) => async (url) =>
     (await fetch(url, { timeout, retry: false, maxSockets: 2 })).text(),
   agentkeepalive(Agent, timeout) {
