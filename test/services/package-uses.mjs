@@ -1,7 +1,7 @@
 // A typical use of each package. It takes the package's exports, and returns true if they worked.
 
-const useBcrypt = async ({ hash, compare }, cost) => {
-  const stored = await hash('word', cost)
+const useBcrypt = async ({ hash, compare }) => {
+  const stored = await hash('word', 4)
   return (await compare('word', stored)) && !(await compare('other', stored))
 }
 
@@ -11,9 +11,9 @@ const useArgon2 = async ({ hash, verify }) => {
 }
 
 export const packageUses = {
-  bcrypt: (exports) => useBcrypt(exports, 4),
+  bcrypt: useBcrypt,
   argon2: useArgon2,
-  '@node-rs/bcrypt': (exports) => useBcrypt(exports, { cost: 4 }),
+  '@node-rs/bcrypt': useBcrypt,
   '@node-rs/argon2': useArgon2,
   dotenv: ({ config }) =>
     config({ path: 'service.env', quiet: true, processEnv: {} }).parsed.GREETING === 'hello',

@@ -49,15 +49,15 @@ it("pino's transports log on the simulated disk", async () => {
 })
 
 describe('a native addon', () => {
-  it.each([
-    ['bcrypt', '4'],
-    ['@node-rs/bcrypt', '{ cost: 4 }'],
-  ])('%s gives real hashes, with salts from the seed', async (name, cost) => {
-    const hash = (seed: number) =>
-      evaluate(`return require('${name}').hashSync('word', ${cost})`, {}, seed)
-    expect(require(name).compareSync('word', await hash(1))).toBe(true)
-    expect(await hash(1)).not.toBe(await hash(2))
-  })
+  it.each(['bcrypt', '@node-rs/bcrypt'])(
+    '%s gives real hashes, with salts from the seed',
+    async (name) => {
+      const hash = (seed: number) =>
+        evaluate(`return require('${name}').hashSync('word', 4)`, {}, seed)
+      expect(require(name).compareSync('word', await hash(1))).toBe(true)
+      expect(await hash(1)).not.toBe(await hash(2))
+    },
+  )
 
   it('passes its errors to the program', async () => {
     expect(
@@ -84,7 +84,7 @@ describe('a native addon', () => {
   })
 
   it.each([
-    [`require('@node-rs/bcrypt').genSaltSync({ cost: 4 })`, 'different results'],
+    [`require('@node-rs/bcrypt').genSaltSync(4)`, 'different results'],
     [`new (require('@node-rs/xxhash').Xxh32)()`, 'native state'],
     [`require('@node-rs/xxhash').xxh32({ read() {} })`, 'arguments are not plain data'],
   ])('is refused in %s', async (body, reason) => {
