@@ -26,8 +26,14 @@ const forbiddenGlobals: readonly (readonly [path: string, instead: string])[] = 
   ['process.nextTick', 'ctx.after(0, timeout)'],
   ['process.hrtime', 'ctx.now'],
   ['process.uptime', 'ctx.now'],
+  ['process.threadCpuUsage', 'ctx.now'],
+  ['process.execve', 'ctx.send(to, message)'],
   ['crypto.randomUUID', 'ctx.random'],
   ['crypto.getRandomValues', 'ctx.random'],
+  ['crypto.randomUUIDv7', 'ctx.random and ctx.now'],
+  ['crypto.randomBytes', 'ctx.random'],
+  ['crypto.randomFillSync', 'ctx.random'],
+  ['crypto.randomInt', 'ctx.random'],
 ]
 
 /** Simulated code has called a nondeterministic global. */
@@ -146,21 +152,25 @@ function restoreOriginals(installed: readonly Trap[]): void {
 
 function createTraps(): Trap[] {
   const created: Trap[] = []
-  for (const [path, alternative] of forbiddenGlobals) {
-    const keys = path.split('.')
-    const name = keys.pop()!
-    let owner: Patchable | undefined = globals
-    for (const key of keys) owner = owner?.[key] as Patchable | undefined
-    if (typeof owner?.[name] !== 'function') continue
-    created.push({ owner, name, trap: createTrap(path, alternative), original: owner[name] })
-  }
+  const process = globals.process as
+    | (Patchable & { getBuiltinModule?(id: string): unknown })
+    | undefined
+  // The module `node:crypto` is not the global `crypto`. Its named imports keep the originals.
+  for (const root of [globals, { crypto: process?.getBuiltinModule?.('node:crypto') }])
+    for (const [path, alternative] of forbiddenGlobals) {
+      const keys = path.split('.')
+      const name = keys.pop()!
+      let owner: Patchable | undefined = root
+      for (const key of keys) owner = owner?.[key] as Patchable | undefined
+      if (typeof owner?.[name] !== 'function' || !Reflect.set(owner, name, owner[name])) continue
+      created.push({ owner, name, trap: createTrap(path, alternative), original: owner[name] })
+    }
   created.push({ owner: globals, name: 'Date', trap: createGuardedDate(), original: globals.Date })
   const { structuredClone } = globals
   if (typeof structuredClone === 'function') {
     const trap = wrapStructuredClone(structuredClone as StructuredClone)
     created.push({ owner: globals, name: 'structuredClone', trap, original: structuredClone })
   }
-  const process = globals.process as Patchable | undefined
   if (typeof process?.exit === 'function')
     created.push({ owner: process, name: 'exit', trap: throwOnExit, original: process.exit })
   if (globals.console !== undefined) created.push(createConsoleTrap())

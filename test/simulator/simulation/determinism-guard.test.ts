@@ -1,3 +1,4 @@
+import nodeCrypto from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { withDeterminismGuard } from '../../../src/simulator/simulation/determinism-guard.ts'
 
@@ -26,6 +27,14 @@ const calls: [name: string, call: () => unknown, instead: string][] = [
   ['process.uptime', () => process.uptime(), 'ctx.now'],
   ['crypto.randomUUID', () => crypto.randomUUID(), 'ctx.random'],
   ['crypto.getRandomValues', () => crypto.getRandomValues(new Uint8Array(1)), 'ctx.random'],
+  ['crypto.randomUUID', () => nodeCrypto.randomUUID(), 'ctx.random'],
+  ['crypto.randomUUIDv7', () => nodeCrypto.randomUUIDv7(), 'ctx.random and ctx.now'],
+  ['crypto.randomBytes', () => nodeCrypto.randomBytes(1), 'ctx.random'],
+  ['crypto.randomFillSync', () => nodeCrypto.randomFillSync(new Uint8Array(1)), 'ctx.random'],
+  ['crypto.randomInt', () => nodeCrypto.randomInt(2), 'ctx.random'],
+  ['process.threadCpuUsage', () => process.threadCpuUsage(), 'ctx.now'],
+  // The path is invalid, so that the original would throw too.
+  ['process.execve', () => process.execve!(null as never), 'ctx.send(to, message)'],
 ]
 
 for (const name of Object.getOwnPropertyNames(Temporal.Now).filter((it) => it !== 'timeZoneId'))
