@@ -8,10 +8,18 @@ export const SKIP_ADVICE = 'skip it when isSimulated from lightcone/probe is tru
 
 /** Returns a copy of a real member in which every function is refused. */
 export function refuseMember(name: string, member: unknown, advice: string): unknown {
-  if (typeof member === 'function') return unsupported(name, advice)
+  if (typeof member === 'function') {
+    const refusal = unsupported(name, advice)
+    refuseMissingMethods(`${name}.`, refusal, member)
+    return refusal
+  }
   if (typeof member !== 'object' || member === null) return member
   if (Array.isArray(member)) return [...member]
-  return mapValues({ ...member }, (value, key) => refuseMember(`${name}.${key}`, value, advice))
+  const copy = mapValues({ ...member }, (value, key) =>
+    refuseMember(`${name}.${key}`, value, advice),
+  )
+  refuseMissingMethods(`${name}.`, copy, Object.getPrototypeOf(member) ?? {})
+  return copy
 }
 
 /**

@@ -26,6 +26,7 @@ import { allowNewOnFactories } from './factories.ts'
 import { createGlobal } from './globals.ts'
 import { refuseMember, refuseMissingMethods, SKIP_ADVICE } from './missing-members.ts'
 import { BUILTIN_SPECS, type Exports } from './module-specs.ts'
+import { refuseNewerMembers } from './newer-members.ts'
 import { getPerformance } from './performance.ts'
 import { getNodeVersion, getProcess, processPrototype } from './process.ts'
 import { getConsole } from './standard-streams.ts'
@@ -166,6 +167,7 @@ installStreamAdapters()
 Object.assign(processPrototype, { getBuiltinModule: loadBuiltin })
 refuseMissingMethods('stream.', stream, loadRealModule('stream'))
 refuseMissingClassMethods()
+refuseNewerMembers()
 
 // These objects are shared by all processes, so a program's changes to them must be tracked.
 share([assert, EventEmitter, stream, probe, ThreadStream, util.inspect.defaultOptions])

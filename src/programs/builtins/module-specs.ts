@@ -243,6 +243,9 @@ export const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
       debuglog,
       debug: debuglog,
       deprecate: (old: unknown) => old,
+      markPromiseAsHandled(promise: Promise<unknown>) {
+        promise.catch(() => {})
+      },
       parseArgs: (config: object) =>
         util.parseArgs({ args: Reflect.get(getProcess(), 'argv').slice(2), ...config }),
     }),

@@ -36,6 +36,10 @@ export function getNodeVersion({ nodeVersion = '20.19.0' }: LaunchConfig): strin
   return nodeVersion.replace(/^v/, '')
 }
 
+/** Whether the running program reports this major version of Node.js, or a later one. */
+export const hasNodeVersion = (major: number): boolean =>
+  Number.parseInt(getNodeVersion(currentProcess().launch), 10) >= major
+
 const componentVersions = {
   v8: '11.3.244.8',
   modules: '115',
@@ -113,8 +117,14 @@ export const processPrototype = {
   ref: (handle?: Partial<Handle>) => handle?.ref?.(),
   unref: (handle?: Partial<Handle>) => handle?.unref?.(),
   threadCpuUsage: () => ({ user: 0, system: 0 }),
-  ...fromKeys(['assert', 'execve', 'setUncaughtExceptionCaptureCallback'], (name) =>
-    unsupported(`process.${name}`, SKIP_ADVICE),
+  ...fromKeys(
+    [
+      'addUncaughtExceptionCaptureCallback',
+      'assert',
+      'execve',
+      'setUncaughtExceptionCaptureCallback',
+    ],
+    (name) => unsupported(`process.${name}`, SKIP_ADVICE),
   ),
   memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
   constrainedMemory: () => 0,
@@ -125,7 +135,10 @@ export const processPrototype = {
   _getActiveHandles: () => [],
   _getActiveRequests: () => [],
   // Loaders of optional native addons read the C library here. Otherwise they would run `ldd`.
-  report: { getReport: () => ({ header: { glibcVersionRuntime: '2.36' }, sharedObjects: [] }) },
+  report: {
+    getReport: () => ({ header: { glibcVersionRuntime: '2.36' }, sharedObjects: [] }),
+    writeReport: unsupported('process.report.writeReport', SKIP_ADVICE),
+  },
   setSourceMapsEnabled() {},
   exit: (code?: number) =>
     currentProcess().exit(Number(code ?? currentProcess().emitter!.exitCode ?? 0)),

@@ -9,12 +9,13 @@ import {
   promisify,
   withOptionalCallback,
 } from '../builtins/callbacks.ts'
+import { hasNodeVersion } from '../builtins/process.ts'
 import { stream } from '../builtins/streams.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { toBuffer } from '../sockets/packets.ts'
 import { CryptoKey, getKeyObject } from './crypto-key.ts'
 import { setDefaultEntropy } from './entropy.ts'
-import { randomBytes, randomFillSync, randomInt, randomUUID } from './random.ts'
+import { randomBytes, randomFillSync, randomInt, randomUUID, randomUUIDv7 } from './random.ts'
 import {
   createECDH,
   generateKeyPairSync,
@@ -81,11 +82,27 @@ function withAsyncIterator(createStream: AnyFunction): AnyFunction {
     Object.assign(createStream(...args) as object, { [Symbol.asyncIterator]: iterate })
 }
 
+const ALGORITHMS_OF_NODE_24 =
+  /^(AES-OCB|Argon2|ChaCha20|cSHAKE|KMAC|KT\d|ML-?(DSA|KEM)|SHA3|TurboSHAKE)/i
+
+/** In an earlier version, such an algorithm is unknown, as it is to `operation`. */
+function refuseNewerAlgorithms(operation: AnyFunction): AnyFunction {
+  return (...args: unknown[]) => {
+    const name = args
+      .flatMap((arg) => [arg, Object(arg).hash])
+      .map((algorithm) => Object(algorithm).name ?? algorithm)
+      .find((text) => typeof text === 'string' && ALGORITHMS_OF_NODE_24.test(text))
+    if (name !== undefined && hasNodeVersion(24))
+      currentProcess().abortUnsupported(`${name} in crypto.subtle`, 'use an algorithm of Node 20')
+    return Reflect.apply(operation, null, args)
+  }
+}
+
 export const webcrypto = {
   getRandomValues: (target: ArrayBufferView) => randomFillSync(target),
   randomUUID,
   subtle: mapValues(subtleOperations, (operation, name) =>
-    promisify(withOptionalCallback(`crypto.subtle.${name}`, operation)),
+    promisify(withOptionalCallback(`crypto.subtle.${name}`, refuseNewerAlgorithms(operation))),
   ),
   CryptoKey,
 }
@@ -105,6 +122,7 @@ export const crypto = {
   createHmac: withAsyncIterator(withCryptoKeys(node.createHmac)),
   createCipheriv: withAsyncIterator(withCryptoKeys(node.createCipheriv)),
   createDecipheriv: withAsyncIterator(withCryptoKeys(node.createDecipheriv)),
+  randomUUIDv7,
   randomFillSync,
   randomFill: withOptionalCallback('crypto.randomFill', randomFillSync),
   randomBytes: withOptionalCallback('crypto.randomBytes', randomBytes),

@@ -1,5 +1,6 @@
 // The random functions of `node:crypto`, drawn from the run's seed.
 
+import { now } from '../builtins/clocks.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { toBuffer } from '../sockets/packets.ts'
 import { createCodedError, createInvalidArgTypeError } from '../system-error.ts'
@@ -37,6 +38,8 @@ function toByteCount(name: string, count: unknown, width: number, max: number): 
 export const randomBytes = (size: number): Buffer => randomFillSync(Buffer.alloc(size))
 
 export const randomUUID = (): string => formatUuid(randomBytes(16))
+
+export const randomUUIDv7 = (): string => formatUuid(randomBytes(16), now())
 
 export function randomInt(first: number, second?: number): number {
   const [min, max] = second === undefined ? [0, first] : [first, second]

@@ -255,5 +255,10 @@ export function createSqliteModule(realModule: NativeObject): object {
   const classes = { DatabaseSync, StatementSync }
   for (const [name, { prototype }] of Object.entries(classes))
     refuseMissingMethods(`sqlite.${name}#`, prototype, Object(realModule[name]).prototype)
-  return { ...classes, backup: unsupported("SQLite's backup", COPY_ADVICE) }
+  return {
+    ...classes,
+    Database: DatabaseSync,
+    Statement: StatementSync,
+    backup: unsupported("SQLite's backup", COPY_ADVICE),
+  }
 }
