@@ -1,11 +1,12 @@
-import { generatePrime, randomBytes, randomInt, randomUUID } from 'node:crypto'
+import { generatePrime, randomBytes, randomInt, randomUUID, randomUUIDv7 } from 'node:crypto'
 import { lookup } from 'node:dns/promises'
 import { readFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { cpus, freemem, hostname, loadavg, networkInterfaces, totalmem } from 'node:os'
+import { createSlidingWindowHistogram, eventLoopUtilization } from 'node:perf_hooks'
 import { Readable } from 'node:stream'
 import { setTimeout as delay, setInterval as every, scheduler } from 'node:timers/promises'
-import { promisify } from 'node:util'
+import { debounce, promisify, throttle } from 'node:util'
 import { runInNewContext, runInThisContext } from 'node:vm'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { clockJump, crash, defineNode, ms } from 'lightcone'
@@ -91,6 +92,8 @@ describe('inside a node', { tags: 'slow' }, () => {
       ])
       expect([loadavg(), freemem() / totalmem()]).toEqual([[0, 0, 0], 0.5])
       expect(process.cpuUsage()).toEqual({ user: 0, system: 0 })
+      expect(process.threadCpuUsage()).toEqual({ user: 0, system: 0 })
+      expect(navigator.hardwareConcurrency).toBe(1)
     }))
 
   it.each([
@@ -150,6 +153,7 @@ describe('inside a node', { tags: 'slow' }, () => {
             Math.random(),
             randomUUID(),
             crypto.randomUUID(),
+            randomUUIDv7(),
             randomBytes(8),
             randomInt(1e9),
             words,
@@ -175,6 +179,18 @@ describe('inside a node', { tags: 'slow' }, () => {
     ],
     ['a synchronous read', () => readFileSync('package.json'), /fs.readFileSync at globals.test/],
     ['work on a thread', () => generatePrime(8, () => {}), /real asynchronous work/],
+    ['a debounced function', debounce(() => {}, 5), /util.debounce at globals.test/],
+    ['a throttled function', () => throttle(() => {}, 1, 5)(), /util.throttle at globals.test/],
+    [
+      'a window of time',
+      () => createSlidingWindowHistogram({ chunks: 2, chunkDuration: 5 }),
+      /chunkDuration at globals.test/,
+    ],
+    [
+      'a wait for memory',
+      () => Atomics.waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5),
+      /Atomics.waitAsync at globals.test/,
+    ],
   ])('%s is refused by name', async (_, leak, message) => {
     const test = runOnce((sim) => {
       sim.node('a', () => (async () => leak())().catch(() => {}))
@@ -198,6 +214,21 @@ describe('outside async nodes', () => {
     const test = runOnce((sim) => Promise.all([sim.node('a', gambler), sim.sleep(1)]))
     await expect(test).rejects.toThrow(/called Math.random/)
   })
+})
+
+it('version 7 UUIDs and the utilization of the loop use the virtual clock', () =>
+  runOnce(async () => {
+    const first = eventLoopUtilization()
+    await delay(255)
+    expect(randomUUIDv7()).toMatch(/^01941f29-7cff-7\w{3}-[89ab]\w{3}-\w{12}$/)
+    const idle = { idle: 255, active: 0, utilization: 0 }
+    expect(performance.eventLoopUtilization(first)).toEqual(idle)
+    expect(eventLoopUtilization(eventLoopUtilization(), first)).toEqual(idle)
+  }))
+
+it('a debounced function works outside a run', async () => {
+  const double = debounce((value: number) => 2 * value, 1)
+  expect(await Promise.all([double(1), double(2)])).toEqual([4, 4])
 })
 
 it('date formats, marks and events use the virtual clock', { tags: 'slow' }, () =>

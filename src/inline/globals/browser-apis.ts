@@ -1,10 +1,11 @@
 // Node's locks and broadcast channels belong to the real process: a lock outlives its node and its
-// run, and a message arrives after the run. A test's own replacements of them are left alone.
+// run, and a message arrives after the run. Its `localStorage` is a real file. A test's own
+// replacements of them are left alone.
 
 import workerThreads from 'node:worker_threads'
 import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
-import { type VirtualFunction, wrap, wrapFunctions } from './wrappers.ts'
+import { type VirtualFunction, wrap, wrapFunctions, wrapGetter } from './wrappers.ts'
 
 const advice = 'Replace it with a fake (see docs/recipes/browser-tabs.md).'
 
@@ -25,7 +26,27 @@ const postMessage: VirtualFunction = (_node, _args, callOriginal) => {
   return callOriginal()
 }
 
+const refuseStorage = createRefusal("Node's localStorage")
+
+/** It exists only with `--localstorage-file`. `sessionStorage` has the same class, but no file. */
+function refuseLocalStorage(): void {
+  const { Storage, sessionStorage } = globalThis
+  if (!String(Storage).includes('[native code]')) return
+  // An assignment to a property writes too, so a node must not get the object.
+  wrapGetter(globalThis, 'localStorage', (node, storage: unknown) =>
+    storage instanceof Storage ? refuseStorage(node) : storage,
+  )
+  const change: VirtualFunction = (node, _args, callOriginal, storage) =>
+    storage === sessionStorage ? callOriginal() : refuseStorage(node)
+  wrapFunctions(Storage.prototype, 'Storage.', {
+    setItem: change,
+    removeItem: change,
+    clear: change,
+  })
+}
+
 export function refuseBrowserApis(): void {
+  refuseLocalStorage()
   wrapFunctions(Object.getPrototypeOf(workerThreads.locks), 'navigator.locks.', {
     request: refuseLocks,
     query: refuseLocks,

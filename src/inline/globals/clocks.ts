@@ -3,7 +3,10 @@
 // clock, both in µs.
 
 import os from 'node:os'
-import { performance as realPerformance } from 'node:perf_hooks'
+import perfHooks, {
+  type EventLoopUtilization,
+  performance as realPerformance,
+} from 'node:perf_hooks'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { epoch } from '../../simulator/kernel/epoch.ts'
 import { type Micros, seconds } from '../../simulator/kernel/time.ts'
@@ -29,7 +32,7 @@ function countRead(node: Incarnation): void {
 }
 
 /** Reads the node's wall clock, in Unix ms. */
-function readWallClock(node: Incarnation): number {
+export function readWallClock(node: Incarnation): number {
   countRead(node)
   return node.run.frozenTime ?? epoch + Math.floor(node.instance.localNow / 1_000)
 }
@@ -68,7 +71,24 @@ const readMillis = (node: Incarnation) => readUptime(node) / 1_000
 
 const eventTimes = new WeakMap<Event, number>()
 
+/** Code takes no virtual time, so the loop is always idle. The arguments are earlier results. */
+const eventLoopUtilization: VirtualFunction = (node, [first, second]: EventLoopUtilization[]) => ({
+  idle: first && second ? first.idle - second.idle : readMillis(node) - (first?.idle ?? 0),
+  active: 0,
+  utilization: 0,
+})
+
 function wrapPerformance(): void {
+  wrapFunctions(perfHooks, 'perf_hooks.', {
+    eventLoopUtilization,
+    createSlidingWindowHistogram(node, [options]: unknown[], callOriginal) {
+      if (Object(options).chunkDuration === undefined) return callOriginal()
+      throw node.refuse(
+        'created a histogram with chunkDuration',
+        'Use recordsPerChunk, which needs no clock.',
+      )
+    },
+  })
   wrapGetter(
     Object.getPrototypeOf(realPerformance),
     'timeOrigin',
@@ -80,6 +100,7 @@ function wrapPerformance(): void {
   )
   wrapFunctions(performance, 'performance.', {
     now: readMillis,
+    eventLoopUtilization,
     mark(node, args: [string, { startTime?: number }?], callOriginal) {
       args[1] = { ...args[1], startTime: args[1]?.startTime ?? readMillis(node) }
       node.run.cleanups.push(() => performance.clearMarks(args[0]))

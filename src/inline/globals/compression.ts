@@ -3,7 +3,8 @@
 // handle works synchronously, and reports the result in the node's next event.
 
 import zlib from 'node:zlib'
-import { wrapFunctions } from './wrappers.ts'
+import { readWallClock } from './clocks.ts'
+import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 
 interface NativeHandle {
   writeSync(...args: unknown[]): void
@@ -21,11 +22,35 @@ const streamClasses = [
 
 const writeCallbacks = new WeakMap<NativeHandle, () => void>()
 
+/** A ZIP file stores times in steps of this many ms. */
+const zipTimeStep = 2_000
+
+/** By default, an entry of a ZIP file has the real time. */
+const createZipEntry: VirtualFunction = (
+  node,
+  args: [unknown, unknown, { modified?: Date }?],
+  callOriginal,
+) => {
+  const time = Math.floor(readWallClock(node) / zipTimeStep) * zipTimeStep
+  args[2] = { ...args[2], modified: args[2]?.modified ?? new Date(time) }
+  return callOriginal()
+}
+
+function wrapZipEntries(): void {
+  const exported = Reflect.get(zlib, 'ZipEntry')
+  if (exported === undefined) return
+  // Archives call the base class of the exported one.
+  for (const owner of [exported, Object.getPrototypeOf(exported)])
+    for (const name of ['create', 'createSync', 'createStream', 'createSymlink'])
+      wrapFunctions(owner, 'zlib.ZipEntry.', { [name]: createZipEntry })
+}
+
 let isInstalled = false
 
 export function wrapCompression(): void {
   if (isInstalled) return
   isInstalled = true
+  wrapZipEntries()
   for (const name of streamClasses) {
     const sample = new (Reflect.get(zlib, name))()
     wrapHandleClass(Object.getPrototypeOf(sample._handle))

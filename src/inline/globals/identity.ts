@@ -17,7 +17,9 @@ export function wrapIdentity(): void {
     hostname: (node) => node.name,
     networkInterfaces: (node) => listInterfaces(node.instance),
   })
-  wrapFunctions(process, 'process.', { cpuUsage: () => ({ user: 0, system: 0 }) })
+  const cpuUsage = () => ({ user: 0, system: 0 })
+  wrapFunctions(process, 'process.', { cpuUsage, threadCpuUsage: cpuUsage })
+  wrapGetter(globalThis.Navigator?.prototype ?? {}, 'hardwareConcurrency', () => 1)
   let { value } = Object.getOwnPropertyDescriptor(process, 'pid')!
   if (value !== undefined)
     Object.defineProperty(process, 'pid', { get: () => value, set: (pid) => (value = pid) })

@@ -16,6 +16,7 @@ import { refuseSnapshotFiles } from '../vitest/snapshots.ts'
 import { wrapTestContexts } from '../vitest/test-context.ts'
 import { findVitestExports } from '../vitest/vitest-state.ts'
 import { wrapAssertions } from './assertions.ts'
+import { wrapBlobStreams } from './blob-streams.ts'
 import { refuseBrowserApis } from './browser-apis.ts'
 import { wrapClocks } from './clocks.ts'
 import { wrapCompression } from './compression.ts'
@@ -64,6 +65,7 @@ export function installGlobals(): void {
   wrapNativeIo()
   wrapSqlite()
   wrapCompression()
+  wrapBlobStreams()
   wrapStackFormatter()
   wrapProcessListeners()
   wrapAssertions()

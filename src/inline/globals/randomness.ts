@@ -7,6 +7,7 @@ import { startLocalWork } from '../../programs/loop/local-work.ts'
 import type { Random } from '../../simulator/kernel/random.ts'
 import type { Incarnation } from '../run/incarnation.ts'
 import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
+import { readWallClock } from './clocks.ts'
 import { getPoolStream, observeDraw } from './random-pools.ts'
 import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 
@@ -96,6 +97,7 @@ export function wrapRandomness(): void {
   wrapFunctions(crypto, 'crypto.', { randomUUID })
   wrapFunctions(nodeCrypto, 'crypto.', {
     randomUUID,
+    randomUUIDv7: (node) => formatUuid(drawBytes(node, 16), readWallClock(node)),
     randomInt: allowCallback('crypto.randomInt', randomInt),
   })
   const getRandomValues = (node: Incarnation, [target]: [Bytes]) => randomFillSync(node, [target])

@@ -5,9 +5,12 @@
 import childProcess from 'node:child_process'
 import dgram from 'node:dgram'
 import dns from 'node:dns'
-import { programAdvice, realWorldAdvice } from '../run/incarnation.ts'
+import net from 'node:net'
+import v8 from 'node:v8'
+import { findCurrentNode, programAdvice, realWorldAdvice } from '../run/incarnation.ts'
+import { withoutWarnings } from '../without-warnings.ts'
 import { isCalledByLoader } from './module-loaders.ts'
-import { wrapFunctions } from './wrappers.ts'
+import { wrap, wrapFunctions } from './wrappers.ts'
 
 /** Lists the names of a module's functions, without its classes. Reads no lazy getters. */
 export function listFunctions(module: object): string[] {
@@ -34,7 +37,37 @@ function refuseCalls(
 export function wrapRealIo(): void {
   refuseCalls(childProcess, 'child_process.', realWorldAdvice)
   refuseCalls(dgram, 'dgram.', programAdvice, ['createSocket'])
-  refuseCalls(dgram.Socket.prototype, 'dgram.Socket.', programAdvice, ['bind', 'connect', 'send'])
+  refuseCalls(dgram.Socket.prototype, 'dgram.Socket.', programAdvice, [
+    'bind',
+    'bindSync',
+    'connect',
+    'connectSync',
+    'send',
+  ])
+  refuseCalls(process, 'process.', realWorldAdvice, ['execve'])
+  refuseCalls(process.report, 'process.report.', realWorldAdvice, ['writeReport'])
+  refuseCalls(v8, 'v8.', realWorldAdvice, [
+    'startCpuProfile',
+    'startHeapProfile',
+    'writeHeapSnapshot',
+  ])
+  // `dlopen` and `dlsym` end in these methods. The module is absent under `--no-experimental-ffi`.
+  const ffi = withoutWarnings(() => process.getBuiltinModule('node:ffi'))
+  refuseCalls(Object(ffi).DynamicLibrary?.prototype ?? {}, 'ffi.DynamicLibrary.', realWorldAdvice, [
+    'getFunction',
+    'getFunctions',
+    'getSymbol',
+    'getSymbols',
+    'toFunction',
+  ])
+  // The constructor binds a real port, or creates the file of a Unix socket.
+  wrap(net, 'BoundSocket', {
+    construct(original, args, newTarget) {
+      const node = findCurrentNode()
+      if (node === null) return Reflect.construct(original, args, newTarget)
+      throw node.refuse('created a net.BoundSocket', 'Pass the port or path to listen or connect.')
+    },
+  })
   for (const owner of [dns, dns.promises, dns.Resolver.prototype, dns.promises.Resolver.prototype])
     refuseCalls(
       owner,

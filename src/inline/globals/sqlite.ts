@@ -262,6 +262,8 @@ function wrapNodeSqlite(): void {
   wrapPrototypes(time, DatabaseSync.prototype, StatementSync.prototype)
   refuseBackup(sqlite)
   guardConstructor(sqlite, 'DatabaseSync', ([, options]) => Object(options).readOnly === true)
+  // Later releases of Node.js 26 export the class under a second name.
+  if (sqlite.Database === DatabaseSync) sqlite.Database = sqlite.DatabaseSync
   // Each tag store has a prototype of its own.
   wrap(DatabaseSync.prototype, 'createTagStore', {
     apply(createTagStore, database, args) {

@@ -3,6 +3,7 @@
 
 import timers from 'node:timers'
 import timerPromises from 'node:timers/promises'
+import util from 'node:util'
 import { IterationClock } from '../../programs/loop/iteration-clock.ts'
 import { TimerClock } from '../../programs/loop/timer-clock.ts'
 import { createInvalidArgTypeError } from '../../programs/system-error.ts'
@@ -17,8 +18,8 @@ import {
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import { noteTimerOrigin } from '../checks/timer-origins.ts'
-import type { Incarnation } from '../run/incarnation.ts'
-import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
+import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
+import { type VirtualFunction, wrap, wrapFunctions } from './wrappers.ts'
 
 type TimerKind = 'setTimeout' | 'setInterval' | 'setImmediate'
 
@@ -291,7 +292,30 @@ function catchErrors(enqueue: (callback: () => void) => void): VirtualFunction {
   }
 }
 
+/**
+ * `util.debounce` and `util.throttle` return functions that use the real timers and clock. A module
+ * may create one as it loads, so the call is refused, and not the creation.
+ */
+function refuseRateLimiter(name: string): void {
+  const create: unknown = Reflect.get(util, name)
+  if (create === undefined) return
+  // Node's property has only a getter.
+  Object.defineProperty(util, name, { value: create, writable: true })
+  const apply: ProxyHandler<() => unknown>['apply'] = (limited, self, args) => {
+    const node = findCurrentNode()
+    if (node === null) return Reflect.apply(limited, self, args)
+    throw node.refuse(`called a function from util.${name}`, 'Use one that is built on setTimeout.')
+  }
+  wrap(util, name, { apply: (...call) => new Proxy(Reflect.apply(...call), { apply }) })
+}
+
 export function wrapTimers(): void {
+  for (const name of ['debounce', 'throttle']) refuseRateLimiter(name)
+  wrapFunctions(Atomics, 'Atomics.', {
+    waitAsync(node) {
+      throw node.refuse('called Atomics.waitAsync', 'Wait with a timer or a promise.')
+    },
+  })
   wrapFunctions(globalThis, '', {
     ...callbackTimers,
     queueMicrotask: catchErrors(realQueueMicrotask),

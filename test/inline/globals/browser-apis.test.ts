@@ -1,5 +1,6 @@
 import workerThreads from 'node:worker_threads'
 import { expect, it, onTestFinished } from 'vitest'
+import { runInlineScript } from '../inline-script.ts'
 import { listWarnings, runOnce } from '../run-once.ts'
 
 const expectRefusal = (api: string, use: () => unknown) =>
@@ -18,4 +19,21 @@ it('BroadcastChannel is refused by name inside a run, and works outside', async 
   expect(await listWarnings(() => sender.postMessage(1))).toContain(
     'not-simulated:BroadcastChannel',
   )
+})
+
+it.for([
+  ['an assignment', 'localStorage.key = 1'],
+  ['a saved reference', "saved.setItem('key', 1)"],
+])("%s cannot change the file of Node's localStorage", { tags: 'slow' }, ([, change]) => {
+  const { stdout, stderr } = runInlineScript(
+    `sessionStorage.setItem('key', 1); stage = 'passed'; ${change}`,
+    {
+      before: `globalThis.saved = localStorage
+      globalThis.stage = 'stopped'
+      process.on('exit', () => console.log(stage, saved.getItem('key')))`,
+      flags: ['--localstorage-file=storage.db'],
+    },
+  )
+  expect(stderr).toContain("used Node's localStorage")
+  expect(stdout).toBe('passed null\n')
 })

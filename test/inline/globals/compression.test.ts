@@ -1,6 +1,7 @@
 import http from 'node:http'
 import { promisify } from 'node:util'
 import zlib from 'node:zlib'
+import { seconds } from 'lightcone'
 import { expect, it } from 'vitest'
 import { runOnce } from '../run-once.ts'
 
@@ -26,3 +27,14 @@ it('corrupt data gives the same error as outside a run', async () => {
   await body()
   await runOnce(body)
 })
+
+it('an entry of a ZIP file has the virtual time by default', () =>
+  runOnce(async (sim) => {
+    await sim.sleep(seconds(3))
+    const data = Buffer.from(text)
+    const archive = new zlib.ZipBuffer(Buffer.concat([...zlib.createZipArchiveSync([])]))
+    for (const entry of [zlib.ZipEntry.createSync('a', data), await archive.add('a', data)])
+      expect(entry.modified.toISOString()).toBe('2025-01-01T00:00:02.000Z')
+    const modified = new Date('2020-01-01')
+    expect(zlib.ZipEntry.createSync('a', data, { modified }).modified).toEqual(modified)
+  }))

@@ -55,7 +55,11 @@ function listCalls(folder, descriptor) {
     fs: { ...withTwins({ ...byPath, ...byDescriptor }), createWriteStream: [file] },
     'fs/promises': byPath,
     child_process: { ...withTwins(commands), fork: [other] },
-    sqlite: { backup: [new sqlite.DatabaseSync(':memory:'), fresh], DatabaseSync: [fresh] },
+    sqlite: {
+      backup: [new sqlite.DatabaseSync(':memory:'), fresh],
+      DatabaseSync: [fresh],
+      ...(sqlite.Database && { Database: [fresh] }),
+    },
   }
 }
 
