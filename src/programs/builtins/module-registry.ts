@@ -80,6 +80,7 @@ function refuseMissingClassMethods(): void {
     'async_hooks',
     'buffer',
     'dgram',
+    'diagnostics_channel',
     'dns',
     'dns/promises',
     'fs',
