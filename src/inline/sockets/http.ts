@@ -77,11 +77,17 @@ const dispatch: VirtualFunction = (node, args: [object, object], _, shared: Disp
   return own.get(shared)!.dispatch(...watchRequest(node, options, ...args))
 }
 
-/** Empty until something has loaded `fetch`. Mocks and proxies are left as they are. */
+/**
+ * There is none until something has loaded `fetch`. Mocks and proxies are left as they are.
+ * @param version 2 for Node's `fetch`, and 1 for the package `undici` before its version 8.
+ */
+function findGlobalDispatcher(version: number): Dispatcher | undefined {
+  const dispatcher = Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`))
+  return dispatcher?.constructor.name === 'Agent' ? dispatcher : undefined
+}
+
 function listGlobalDispatchers(): Dispatcher[] {
-  return [1, 2]
-    .map((version) => Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`)))
-    .filter((dispatcher) => dispatcher?.constructor.name === 'Agent')
+  return [1, 2].flatMap((version) => findGlobalDispatcher(version) ?? [])
 }
 
 function wrapDispatchers(): void {
@@ -138,7 +144,7 @@ export function wrapWebAssembly(realm = globalThis): void {
 function tryPlainFetch({ name, run }: Incarnation, [input, options]: unknown[]) {
   const { plainFetch } = run
   if (plainFetch === null || name !== testNodeName) return null
-  const [pool] = listGlobalDispatchers()
+  const pool = findGlobalDispatcher(2)
   const request = readPlainRequest(input, options)
   if (pool === undefined || request === null || !plainFetch.admitRequest()) return null
   return fetchPlainly(pool, request, () => run.refuse(plainFetch.abandon()))

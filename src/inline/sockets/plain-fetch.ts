@@ -23,11 +23,13 @@ const plainMethods = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']
 const plainHeaderName = /^(?:accept|authorization|content-type|x-[\w-]+)$/i
 const plainHeaderValue = /^[!-~](?:[ -~]*[!-~])?$/
 
+/** For these hosts, `fetch` may add the header `sec-fetch-mode`. */
+const loopbackHost = /localhost\.?$|^127\.|^\[/
+
 /** In the order in which `fetch` adds them. */
 const defaultHeaders = {
   accept: '*/*',
   'accept-language': '*',
-  'sec-fetch-mode': 'cors',
   'user-agent': 'node',
   'accept-encoding': 'gzip, deflate',
 }
@@ -36,7 +38,7 @@ const defaultHeaders = {
 const bodyDelay = 5
 
 /** Besides redirects, `fetch` may react to these by sending the request again or by failing. */
-const specialStatuses = [401, 407, 421]
+const specialStatuses = [205, 401, 407, 421]
 
 /** From this size on, `fetch` stops reading until the body is consumed. */
 const bodySizeLimit = 16_384
@@ -49,6 +51,7 @@ export function readPlainRequest(input: unknown, options: unknown = {}): PlainRe
   if (body !== null && (typeof body !== 'string' || body === '' || method === 'GET')) return null
   const url = URL.parse(String(input))
   if (url === null || url.href !== `http://${url.host}${url.pathname}${url.search}`) return null
+  if (loopbackHost.test(url.hostname)) return null
   if (!isRecord(headers) || !Object.entries(headers).every(isPlainHeader)) return null
   const names = Object.keys(headers).map((name) => name.toLowerCase())
   if (new Set(names).size < names.length) return null
@@ -92,21 +95,19 @@ export function fetchPlainly(
   const options = { origin: url.origin, path, method, headers, body: body && sendLater(body) }
   return new Promise((resolve, reject) =>
     pool.dispatch(options, {
-      onConnect() {},
-      onHeaders(status: number, rawHeaders: Buffer[], _resume: unknown, statusText: string) {
-        if (isPlainResponse(status, rawHeaders))
+      onRequestStart() {},
+      onResponseStart(_: unknown, status: number, headers: object, statusText: string) {
+        if (isPlainResponse(status, headers))
           resolve(createResponse({ status, statusText, url: url.href }, readText, abandon))
         else abandon()
-        return true
       },
-      onData(chunk: Buffer) {
+      onResponseData(_: unknown, chunk: Buffer) {
         chunks.push(chunk)
         size += chunk.length
         if (size >= bodySizeLimit) abandon()
-        return true
       },
-      onComplete: () => endBody(null),
-      onError(cause: Error) {
+      onResponseEnd: () => endBody(null),
+      onResponseError(_: unknown, cause: Error) {
         endBody(cause)
         reject(new TypeError('fetch failed', { cause }))
       },
@@ -119,13 +120,10 @@ async function* sendLater(body: string): AsyncGenerator<Buffer> {
   yield Buffer.from(body)
 }
 
-/** @param rawHeaders Names and values, in turn. */
-function isPlainResponse(status: number, rawHeaders: readonly Buffer[]): boolean {
-  const isEncoded = rawHeaders.some(
-    (text, index) => index % 2 === 0 && String(text).toLowerCase() === 'content-encoding',
-  )
+/** @param headers By their names in lower case. */
+function isPlainResponse(status: number, headers: object): boolean {
   const isFinal = (status >= 200 && status < 300) || status >= 400
-  return isFinal && !specialStatuses.includes(status) && !isEncoded
+  return isFinal && !specialStatuses.includes(status) && !('content-encoding' in headers)
 }
 
 function createResponse(

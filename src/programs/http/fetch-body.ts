@@ -46,7 +46,7 @@ export function extractContent(source: unknown): { content: Content; type: strin
   return { content: `${source}`, type: `${type};charset=UTF-8` }
 }
 
-/** Its chunks are plain `Uint8Array`s, which lack the methods of `Buffer`. */
+/** Most chunks are plain `Uint8Array`s, which lack the methods of `Buffer`. */
 function createStream(content: NonNullable<Content>, isReceived: boolean): ReadableStream {
   const { ReadableStream } = getWebStreams()
   const copy = (value: unknown) => new Uint8Array(toBuffer(value as string))

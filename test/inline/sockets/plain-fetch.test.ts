@@ -129,7 +129,7 @@ it('a body reaches the pool after as many microtasks as with the real fetch', as
       }
       send({ dispatch })
     })
-  const [url, options] = putInBody('http://127.0.0.1/', 'value')
+  const [url, options] = putInBody('http://n1/', 'value')
   const request = readPlainRequest(url, options)!
   expect(await countMicrotasks((pool) => fetchPlainly(pool, request, Error))).toBe(
     await countMicrotasks((dispatcher) => fetch(url, { ...options, dispatcher })),
@@ -141,6 +141,8 @@ it.each([
   ['http://user:secret@n1/'],
   ['http://n1/#part'],
   ['http://n1/?'],
+  ['http://localhost/'],
+  ['http://127.0.0.1/'],
   ['no URL'],
   [new Request('http://n1/')],
   ['http://n1/', null],
