@@ -34,8 +34,10 @@ export function buildPackage(dist, stdio) {
       // Tests set another NODE_ENV, which would produce a debug build of the viewer.
       env: { ...process.env, NODE_ENV: 'production' },
     })
+  // Vite allows one build for each project, but the tests' builds have separate folders.
+  const flags = ['--bypass-lock', '--logLevel', 'warn']
   const bundle = (config, outDir) =>
-    run('vite/bin/vite.js', 'build', '--config', config, '--outDir', outDir, '--logLevel', 'warn')
+    run('vite/bin/vite.js', 'build', '--config', config, '--outDir', outDir, ...flags)
   rmSync(dist, { recursive: true, force: true })
   run('typescript/bin/tsc', '-p', 'src/build.tsconfig.json', '--outDir', dist)
   bundle('config/library.config.ts', dist)
