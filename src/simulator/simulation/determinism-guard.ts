@@ -156,7 +156,9 @@ function createTraps(): Trap[] {
     | (Patchable & { getBuiltinModule?(id: string): unknown })
     | undefined
   // The module `node:crypto` is not the global `crypto`. Its named imports keep the originals.
-  for (const root of [globals, { crypto: process?.getBuiltinModule?.('node:crypto') }])
+  const crypto = process?.getBuiltinModule?.('node:crypto')
+  // After a polyfill they are one object, whose second trap would restore the first.
+  for (const root of crypto === globals.crypto ? [globals] : [globals, { crypto }])
     for (const [path, alternative] of forbiddenGlobals) {
       const keys = path.split('.')
       const name = keys.pop()!

@@ -1,6 +1,9 @@
 import nodeCrypto from 'node:crypto'
-import { describe, expect, it } from 'vitest'
-import { withDeterminismGuard } from '../../../src/simulator/simulation/determinism-guard.ts'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import {
+  resetTraps,
+  withDeterminismGuard,
+} from '../../../src/simulator/simulation/determinism-guard.ts'
 
 const calls: [name: string, call: () => unknown, instead: string][] = [
   ['Math.random', () => Math.random(), 'ctx.random'],
@@ -75,5 +78,18 @@ describe('simulated code', () => {
     )
     expect(performance.now()).toBeGreaterThan(0)
     expect(crypto.randomUUID()).toHaveLength(36)
+  })
+
+  it('has node:crypto restored if a polyfill has made it the global crypto', () => {
+    const { randomUUID } = nodeCrypto
+    const original = Object.getOwnPropertyDescriptor(globalThis, 'crypto')!
+    onTestFinished(() => {
+      Object.defineProperty(globalThis, 'crypto', original)
+      resetTraps()
+    })
+    Object.defineProperty(globalThis, 'crypto', { value: nodeCrypto })
+    resetTraps()
+    withDeterminismGuard(() => expect(() => crypto.randomUUID()).toThrow('ctx.random'))
+    expect(nodeCrypto.randomUUID).toBe(randomUUID)
   })
 })
