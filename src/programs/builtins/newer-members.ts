@@ -1,4 +1,4 @@
-// Members of web and HTTP classes that are not emulated, and that Node.js 20 lacks. Packages test
+// Members of web and file classes that are not emulated, and that Node.js 20 lacks. Packages test
 // for them, so they are `undefined` unless the program's version of Node.js has them.
 
 import { webcrypto } from '../crypto/crypto.ts'
@@ -6,7 +6,6 @@ import { isInProcess, unsupported } from '../emulated-process.ts'
 import { Stats } from '../files/stats.ts'
 import { Request } from '../http/fetch-request.ts'
 import { Response } from '../http/fetch-response.ts'
-import { IncomingMessage } from '../http/incoming-message.ts'
 import { SKIP_ADVICE } from './missing-members.ts'
 import { hasNodeVersion } from './process.ts'
 
@@ -32,7 +31,6 @@ const NEWER_MEMBERS: Record<string, NewerMembers> = {
   },
   'Request#': { owner: Request.prototype, since: 26, methods: ['textStream'] },
   'Response#': { owner: Response.prototype, since: 26, methods: ['textStream'] },
-  'http.IncomingMessage#': { owner: IncomingMessage.prototype, since: 26, getters: ['signal'] },
   'fs.Stats#': {
     owner: Stats.prototype,
     since: 26,

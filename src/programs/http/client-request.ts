@@ -294,9 +294,11 @@ export class ClientRequest extends OutgoingMessage {
       this.res = response
       socket._keepAliveMs = head.fields.keepAliveMs
       this.shouldKeepAlive &&= isKeepAlive(head)
-      response.on('end', () =>
-        this.writableFinished ? this.#release() : this.once('finish', () => this.#release()),
-      )
+      response.on('end', () => {
+        response._completeExchange()
+        if (this.writableFinished) this.#release()
+        else this.once('finish', () => this.#release())
+      })
       if (!this.emit('response', response)) response.resume()
     }
   }

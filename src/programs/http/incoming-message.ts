@@ -1,8 +1,13 @@
+import { addListeners } from '../builtins/listeners.ts'
+import { hasNodeVersion } from '../builtins/process.ts'
 import { stream } from '../builtins/streams.ts'
+import { isInProcess } from '../emulated-process.ts'
 import { jobs, nextTick } from '../loop/jobs.ts'
 import type { Socket } from '../sockets/socket.ts'
 import { type HeadersByName, toDistinctHeaders, toHeaders } from './header-fields.ts'
 import type { MessageHead } from './parser.ts'
+
+const ownAttributes = { writable: true, enumerable: true, configurable: true }
 
 /** `http.IncomingMessage`. */
 export class IncomingMessage extends stream.Readable {
@@ -27,6 +32,9 @@ export class IncomingMessage extends stream.Readable {
   // for the response when destroying it.
   _consuming = false
   _dumped = false
+  #controller: AbortController | null = null
+  #isExchangeComplete = false
+  #removeCloseListener: (() => void) | null = null
 
   constructor(socket: Socket) {
     super()
@@ -50,8 +58,32 @@ export class IncomingMessage extends stream.Readable {
 
   /** Applications keep their own data under this name. */
   set client(value: unknown) {
-    const attributes = { writable: true, enumerable: true, configurable: true }
-    Object.defineProperty(this, 'client', { value, ...attributes })
+    Object.defineProperty(this, 'client', { value, ...ownAttributes })
+  }
+
+  /** Is aborted if the connection closes before the exchange is complete. Node.js 26 added it. */
+  get signal(): AbortSignal | undefined {
+    if (!(#controller in this) || !isInProcess() || !hasNodeVersion(26)) return undefined
+    if (this.#controller === null) {
+      const controller = new AbortController()
+      this.#controller = controller
+      const socket = this.#isExchangeComplete ? null : this.socket
+      if (this.aborted || socket?.destroyed) controller.abort()
+      else if (socket)
+        this.#removeCloseListener = addListeners(socket, { close: () => controller.abort() })
+    }
+    return this.#controller.signal
+  }
+
+  set signal(value: unknown) {
+    Object.defineProperty(this, 'signal', { value, ...ownAttributes })
+  }
+
+  /** From now on, closing the connection does not abort the signal. */
+  _completeExchange(): void {
+    if (!(#controller in this)) return
+    this.#isExchangeComplete = true
+    this.#removeCloseListener?.()
   }
 
   get trailers(): HeadersByName {
@@ -108,6 +140,7 @@ export class IncomingMessage extends stream.Readable {
     if (!this.readableEnded || !this.complete) {
       this.aborted = true
       this.emit('aborted')
+      if (#controller in this) this.#controller?.abort()
       this.socket?.destroy(error ?? undefined)
     }
     nextTick(done, error !== null && this.listenerCount('error') > 0 ? error : null)

@@ -108,6 +108,7 @@ function serveConnection(
     if (response === undefined) return
     response.detachSocket(socket)
     jobs.ticks.push(closeMessage, response)
+    response.req._completeExchange()
     response.req._dump()
     if (!response.shouldKeepAlive) socket.end(() => socket.destroy())
     else if (responses.length > 0) responses[0]!.assignSocket(socket)

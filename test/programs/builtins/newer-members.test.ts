@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import { expect, it } from 'vitest'
 import { runProgram, writeTempFile } from '../inline-programs.ts'
 
@@ -7,11 +8,47 @@ const run = (code: string, nodeVersion = '26.15.0') =>
 it.for([
   ['crypto.subtle.getPublicKey', 'crypto.subtle.getPublicKey'],
   ['Response#textStream', "new Response('').textStream"],
-  ['http.IncomingMessage#signal', "new (require('http').IncomingMessage)().signal"],
   ['fs.Stats#mtimeInstant', "require('fs').statSync('.').mtimeInstant"],
 ])('%s is refused on Node 26, and missing on Node 20', ([name, member]) => {
   expect(() => run(`${member}()`)).toThrow(`got ${name};`)
   expect(run(`console.log(typeof ${member})`, '20.19.0')).toEqual(['undefined'])
+})
+
+it('a request has no signal on Node 20', () => {
+  const code = "console.log(typeof new (require('http').IncomingMessage)().signal)"
+  expect(run(code, '20.19.0')).toEqual(['undefined'])
+})
+
+it("a message's signal is aborted when Node's is", { tags: 'slow' }, () => {
+  const code = `const http = require('http')
+    const { once } = require('events')
+    const { text } = require('stream/consumers')
+    const agent = new http.Agent({ keepAlive: true })
+    const server = http.createServer().listen(0, '127.0.0.1', async () => {
+      for (const isEarly of [true, false])
+        for (const ending of ['complete', 'request', 'response']) {
+          const options = { host: '127.0.0.1', port: server.address().port, agent }
+          const outgoing = http.get(options).on('error', () => {})
+          const [request, reply] = await once(server, 'request')
+          await text(request)
+          reply.write('a')
+          const [response] = await once(outgoing, 'response')
+          const messages = [request, response.on('error', () => {})]
+          const closings = messages.map(({ socket }) => new Promise((done) => socket.on('close', done)))
+          if (isEarly) console.log(messages.map(({ signal }) => signal.aborted).join())
+          if (ending === 'complete') {
+            reply.end()
+            await text(response)
+            agent.destroy()
+          } else (ending === 'request' ? outgoing : reply).destroy()
+          await Promise.all(closings)
+          console.log(ending, messages.map(({ signal }) => signal.aborted).join())
+        }
+      server.close()
+    })`
+  const real = execFileSync(process.execPath, ['--eval', code], { encoding: 'utf8' })
+  expect(real).toContain('complete false,false\nfalse,false\nrequest true,true')
+  expect(run(code)).toEqual(real.trimEnd().split(/\r?\n/))
 })
 
 it('a program may assign its own signal to a request', () => {
