@@ -3,6 +3,7 @@
 // replacements of them are left alone.
 
 import workerThreads from 'node:worker_threads'
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
 import { type VirtualFunction, wrap, wrapFunctions, wrapGetter } from './wrappers.ts'
@@ -28,13 +29,36 @@ const postMessage: VirtualFunction = (_node, _args, callOriginal) => {
 
 const refuseStorage = createRefusal("Node's localStorage")
 
+/** Returns a view in which nodes can read the properties of a storage, but not change them. */
+function guardProperties(storage: Storage): Storage {
+  const guard =
+    <Args extends unknown[]>(change: (...args: Args) => boolean) =>
+    (...args: Args) => {
+      const node = findCurrentNode()
+      return node === null ? change(...args) : refuseStorage(node)
+    }
+  return new Proxy(storage, {
+    get(target, key) {
+      const value = Reflect.get(target, key)
+      // The native methods reject a proxy as their receiver.
+      return typeof value === 'function' ? value.bind(target) : value
+    },
+    set: guard((target, key, value) => Reflect.set(target, key, value)),
+    defineProperty: guard(Reflect.defineProperty),
+    deleteProperty: guard(Reflect.deleteProperty),
+  })
+}
+
 /** It exists only with `--localstorage-file`. `sessionStorage` has the same class, but no file. */
 function refuseLocalStorage(): void {
   const { Storage, sessionStorage } = globalThis
   if (!String(Storage).includes('[native code]')) return
-  // An assignment to a property writes too, so a node must not get the object.
-  wrapGetter(globalThis, 'localStorage', (node, storage: unknown) =>
-    storage instanceof Storage ? refuseStorage(node) : storage,
+  // Packages test for it and read their settings, so only changes are refused.
+  const views = new Map<Storage, Storage>()
+  wrapGetter(globalThis, 'localStorage', (_node, storage: unknown) =>
+    storage instanceof Storage
+      ? getOrCreate(views, storage, () => guardProperties(storage))
+      : storage,
   )
   const change: VirtualFunction = (node, _args, callOriginal, storage) =>
     storage === sessionStorage ? callOriginal() : refuseStorage(node)

@@ -23,17 +23,22 @@ it('BroadcastChannel is refused by name inside a run, and works outside', async 
 
 it.for([
   ['an assignment', 'localStorage.key = 1'],
+  ['a method', "localStorage.setItem('key', 1)"],
+  ['a deletion', 'delete localStorage.other'],
   ['a saved reference', "saved.setItem('key', 1)"],
 ])("%s cannot change the file of Node's localStorage", { tags: 'slow' }, ([, change]) => {
   const { stdout, stderr } = runInlineScript(
-    `sessionStorage.setItem('key', 1); stage = 'passed'; ${change}`,
+    `sessionStorage.setItem('key', 1)
+    if (typeof localStorage !== 'undefined') stage = localStorage.getItem('other')
+    ${change}`,
     {
       before: `globalThis.saved = localStorage
+      saved.other = 'passed'
       globalThis.stage = 'stopped'
-      process.on('exit', () => console.log(stage, saved.getItem('key')))`,
+      process.on('exit', () => console.log(stage, Object.keys(saved).join()))`,
       flags: ['--localstorage-file=storage.db'],
     },
   )
   expect(stderr).toContain("used Node's localStorage")
-  expect(stdout).toBe('passed null\n')
+  expect(stdout).toBe('passed other\n')
 })
