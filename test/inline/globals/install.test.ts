@@ -2,10 +2,11 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 
+/** Returns all the names of each member. */
 const listMembers = (text: string) =>
   text.split(/\r?\n/).flatMap((line) => {
-    const [owner, ...names] = line.split(' ')
-    return names.map((name) => `${owner} ${name}`)
+    const [paths, ...names] = line.split(' ')
+    return names.map((name) => paths!.split(',').map((path) => `${path} ${name}`))
   })
 
 // If a new member reads a clock, draws randomness, schedules work, or reaches a file, process, thread
@@ -13,13 +14,13 @@ const listMembers = (text: string) =>
 // reviewed-members.txt with the output of list-members.cjs.
 it('this Node.js has no member that is new to the guards', { tags: 'slow' }, () => {
   const reviewed = new Set(
-    listMembers(readFileSync('test/inline/globals/reviewed-members.txt', 'utf8')),
+    listMembers(readFileSync('test/inline/globals/reviewed-members.txt', 'utf8')).flat(),
   )
   const members = listMembers(
     execFileSync(process.execPath, ['--no-warnings', 'test/inline/globals/list-members.cjs'], {
       encoding: 'utf8',
     }),
   )
-  expect(members).toContain('crypto randomUUID')
-  expect(members.filter((member) => !reviewed.has(member))).toEqual([])
+  expect(members.flat()).toContain('crypto randomUUID')
+  expect(members.filter((names) => !names.some((name) => reviewed.has(name)))).toEqual([])
 })
