@@ -140,7 +140,9 @@ describe('a list of steps, as shrinking may leave it,', () => {
     expect(listChanged(run)).toEqual([])
   })
 
-  it('demands a write of a refused key although a change is open, unless a server is down', async () => {
+  it('demands a write of a refused key although a change is open, unless a server is down', {
+    tags: 'slow',
+  }, async () => {
     const { put } = createLoggedStore().adapter
     const putEarly = (node, key, value) =>
       key !== 'x' || /^v[12]$/.test(value) ? put(node, key, value) : refuse()
