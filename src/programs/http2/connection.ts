@@ -94,7 +94,7 @@ export class Connection {
   }
 
   request(fields: readonly Field[], isLast: boolean): StreamState {
-    const stream = new StreamState(this.nextStreamId)
+    const stream = new StreamState(this.nextStreamId, fields)
     this.nextStreamId += 2
     this.streams.set(stream.id, stream)
     this.queued.set(stream, () => this.sendHeaders(stream, fields, isLast))
@@ -250,7 +250,13 @@ export class Connection {
     const isAck = (flags & frameFlags.ack) !== 0
     this.listener.onActivity()
     const fields = type === frameTypes.headers ? this.readHeaders(payload) : null
-    if (fields !== null && !this.streams.has(streamId)) this.accept(streamId, fields)
+    const isLast = endsStream(frame)
+    const known = this.streams.get(streamId)
+    if (fields !== null) {
+      if (known === undefined) this.accept(streamId, fields, isLast)
+      else if (!known.receivedBody.acceptHeaders(fields, isLast)) this.reject(known)
+    } else if (type === frameTypes.data && known?.receivedBody.acceptData(payload.length) === false)
+      this.reject(known)
     const stream = this.streams.get(streamId)
     if (type === frameTypes.data) this.receiveData(stream, payload)
     else if (fields !== null) stream?.listener?.onHeaders(fields, flags)
@@ -266,26 +272,36 @@ export class Connection {
       if (isAck) this.receiveSettingsAck()
       else this.receiveSettings(payload)
     } else if (type === frameTypes.goaway) return this.receiveGoaway(payload)
-    return stream && endsStream(frame) ? this.receiveEnd(stream) : []
+    return stream && isLast ? this.receiveEnd(stream) : []
   }
 
   private readHeaders(payload: string): Field[] {
     return readFields(payload) ?? this.host.refuse('HTTP/2 headers in HPACK')
   }
 
-  private accept(id: number, fields: readonly Field[]): void {
+  private accept(id: number, fields: readonly Field[], isLast: boolean): void {
     if (!this.isServer || id <= this.lastPeerStreamId || id > this.acceptedIdMax) return
     this.lastPeerStreamId = id
     const isFull = this.streams.size >= this.streamCountMax
-    if (isFull || !isWellFormedRequest(fields)) {
+    const stream = new StreamState(id)
+    if (
+      isFull ||
+      !isWellFormedRequest(fields) ||
+      !stream.receivedBody.acceptHeaders(fields, isLast)
+    ) {
       const code = isFull ? errorCodes.refused : errorCodes.protocol
       this.send(frameTypes.reset, 0, id, writeUnsigned(code, 4))
       return
     }
-    const stream = new StreamState(id)
     stream.isOpen = true
     this.streams.set(id, stream)
     this.listener.onStream(stream)
+  }
+
+  /** Resets a stream whose message has turned out to be malformed. */
+  private reject(stream: StreamState): void {
+    this.send(frameTypes.reset, 0, stream.id, writeUnsigned(errorCodes.protocol, 4))
+    this.close(stream, errorCodes.protocol)
   }
 
   /** The connection's window is replenished even while the stream is not read. */
@@ -302,6 +318,7 @@ export class Connection {
   }
 
   private receiveEnd(stream: StreamState): (() => void)[] {
+    if (!stream.receivedBody.mayEnd) return [() => this.reject(stream)]
     const end = () => {
       stream.hasReceivedEnd = true
       stream.listener?.onEnd()

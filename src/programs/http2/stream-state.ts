@@ -1,4 +1,5 @@
 import type { Field } from '../../simulator/trace/wire/http2.ts'
+import { BodyLength } from './body-length.ts'
 
 export interface StreamListener {
   onHeaders(fields: readonly Field[], flags: number): void
@@ -12,6 +13,7 @@ export interface StreamListener {
 /** The protocol's state of one stream. Its connection owns it. */
 export class StreamState {
   readonly id: number
+  readonly receivedBody: BodyLength
   listener: StreamListener | null = null
   /** The part of the current write that is yet to be sent. */
   write: { bytes: string; readonly done: () => void } | null = null
@@ -29,7 +31,9 @@ export class StreamState {
   /** The bytes received for which the peer has had no window update. */
   unacknowledged = 0
 
-  constructor(id: number) {
+  /** @param request The headers that open it, on a client. */
+  constructor(id: number, request?: readonly Field[]) {
     this.id = id
+    this.receivedBody = new BodyLength(request)
   }
 }
