@@ -15,6 +15,7 @@ import {
   sendThroughDispatcher,
 } from './fetch-dispatcher.ts'
 import { HeaderList, type HeaderPair } from './fetch-headers.ts'
+import { checkIntegrity } from './fetch-integrity.ts'
 import {
   getRequestState,
   Request,
@@ -142,14 +143,15 @@ function getRedirectOptions(
 ): RequestOptions {
   const { method, signal, dispatcher, url } = request
   const { headers } = request.headerList
+  const kept = { headers, signal, dispatcher, integrity: request.settings.integrity }
   if (!isHttp(target)) throw new Error('URL scheme must be a HTTP(S) scheme')
   // A stream cannot be sent twice. Node.js gives no reason.
   if (status !== 303 && body !== null && !isBuffered(body)) throw new Error()
   if (target.origin !== url.origin) for (const name of CREDENTIAL_HEADERS) headers.delete(name)
   if (status > 303 || method === 'HEAD' || (status < 303 && method !== 'POST'))
-    return { headers, signal, dispatcher, method, body }
+    return { ...kept, method, body }
   for (const name of BODY_HEADERS) headers.delete(name)
-  return { headers, signal, dispatcher }
+  return kept
 }
 
 function toResponse(
@@ -157,7 +159,7 @@ function toResponse(
   head: ResponseHead,
   content: Content,
   isRedirected: boolean,
-): Response {
+): Response | Promise<Response> {
   const { method, url, signal } = request
   const { status, statusText, rawHeaders } = head
   const headers: HeaderPair[] = []
@@ -166,7 +168,7 @@ function toResponse(
   const body = new Body(method === 'HEAD' || hasNoBody(status) ? null : decodeBody(head, content))
   body.signal = signal
   body.isReceived = true
-  return createResponse({
+  const response = createResponse({
     status,
     statusText,
     type: 'basic',
@@ -175,4 +177,6 @@ function toResponse(
     headerList: new HeaderList(headers, true),
     body,
   })
+  const { integrity } = request.settings
+  return integrity === '' ? response : checkIntegrity(body, integrity).then(() => response)
 }

@@ -1,4 +1,4 @@
-import type { EventEmitter } from 'node:events'
+import { captureRejectionSymbol, type EventEmitter } from 'node:events'
 import { STATUS_CODES } from 'node:http'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { addListeners } from '../builtins/listeners.ts'
@@ -11,6 +11,7 @@ import { createStacklessError } from '../system-error.ts'
 import { applyHead, completeMessage, IncomingMessage } from './incoming-message.ts'
 import { closeMessage } from './outgoing-message.ts'
 import { HttpParser, isKeepAlive, type MessageHead } from './parser.ts'
+import { failResponse } from './rejected-request.ts'
 import { findCheckAfter, selectRequestLimit } from './request-timeouts.ts'
 import { ServerResponse } from './server-response.ts'
 
@@ -71,6 +72,11 @@ export class HttpServer extends Server {
   override close(callback?: (error?: Error) => void): this {
     this.closeIdleConnections()
     return super.close(callback)
+  }
+
+  override [captureRejectionSymbol](error: Error, event: unknown, ...args: unknown[]): void {
+    if (event === 'request') failResponse(args[1] as ServerResponse)
+    else super[captureRejectionSymbol](error, event, ...args)
   }
 
   /** Returns the first check for request timeouts after `time`. */

@@ -1,9 +1,14 @@
 // `node:http2` on simulated sockets, for programs and inline nodes. Node's own implementation cannot
 // be used, because it writes its frames from the real event loop.
 
-import type { EventEmitter } from 'node:events'
+import { captureRejectionSymbol, type EventEmitter } from 'node:events'
 import type { Server, Socket } from 'node:net'
 import { promisify } from 'node:util'
+import {
+  failResponse,
+  INTERNAL_SERVER_ERROR,
+  type PendingResponse,
+} from '../http/rejected-request.ts'
 import type { SocketOptions } from '../sockets/socket-options.ts'
 import { connectSecurely } from '../sockets/tls.ts'
 import { createHttp2Error } from './errors.ts'
@@ -98,6 +103,14 @@ function connect(
   return new Session(socket, options, { scheme, authority: `${hostname}:${port}` })
 }
 
+function failStream(stream: ServerStreamApi, error: Error): void {
+  if (stream.headersSent) stream.destroy(error)
+  else {
+    stream.respond({ ':status': INTERNAL_SERVER_ERROR }, {})
+    stream.end()
+  }
+}
+
 function defineServer(
   host: Http2Host,
   Session: SessionClass,
@@ -129,6 +142,12 @@ function defineServer(
       super.close(callback)
       for (const session of this.#sessions) session.close()
       return this
+    }
+
+    override [captureRejectionSymbol](error: Error, event: string, ...args: unknown[]): void {
+      if (event === 'stream') failStream(args[0] as ServerStreamApi, error)
+      else if (event === 'request') failResponse(args[1] as PendingResponse)
+      else super[captureRejectionSymbol]!(error, event, ...args)
     }
 
     #accept(socket: Socket): void {

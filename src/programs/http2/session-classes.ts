@@ -1,7 +1,8 @@
 // The classes of the sessions that users see. They extend the host's `EventEmitter`.
 
-import type { EventEmitter } from 'node:events'
+import { captureRejectionSymbol, type EventEmitter } from 'node:events'
 import type { Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
 import { errorCodes } from '../../simulator/trace/wire/http2.ts'
 import { toLatin1 } from '../sockets/packets.ts'
 import { createHttp2Error } from './errors.ts'
@@ -153,6 +154,11 @@ export function defineSession(host: Http2Host): SessionClass {
 
     unref(): void {
       this.socket?.unref?.()
+    }
+
+    override [captureRejectionSymbol](error: Error, event: unknown, stream: Duplex): void {
+      if (event === 'stream') stream.destroy(error)
+      else this.destroy(error)
     }
 
     #use(): Session {

@@ -1,3 +1,4 @@
+import { captureRejectionSymbol } from 'node:events'
 import { EventEmitter } from '../builtins/events.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { handleRef, withHandleRef } from '../loop/handle-ref.ts'
@@ -77,6 +78,11 @@ export class Server extends withHandleRef(EventEmitter) {
   getConnections(callback: (error: null, count: number) => void): this {
     nextTick(callback, null, this.#connections)
     return this
+  }
+
+  override [captureRejectionSymbol](error: Error, event: unknown, ...args: unknown[]): void {
+    if (event === 'connection') (args[0] as Socket).destroy(error)
+    else this.emit('error', error)
   }
 
   #accept(endpoint: Endpoint, from: SocketAddress): void {

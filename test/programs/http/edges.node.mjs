@@ -1,5 +1,6 @@
 // Our own cases for behaviour that Node.js's http and net tests (test/parallel) require.
-import { once } from 'node:events'
+import { hash } from 'node:crypto'
+import { EventEmitter, once } from 'node:events'
 import http from 'node:http'
 import net from 'node:net'
 import { text } from 'node:stream/consumers'
@@ -158,6 +159,48 @@ await each({
     const reading = (await fetch(`http://${host}:${port}`, controller)).text()
     controller.abort()
     return failure(() => reading)
+  },
+  async 'fetch checks the option integrity'(log) {
+    const styles = {
+      '/sized': (response) => response.end('ab'),
+      '/chunked': (response) => response.write('a', () => setTimeout(() => response.end('b'), 5)),
+      '/moved': (response) => response.writeHead(302, { location: '/sized' }).end(),
+      '/empty': (response) => response.writeHead(204).end(),
+      '/cut': (response) => response.write('a', () => setTimeout(() => response.destroy(), 5)),
+    }
+    const port = await listening(http.createServer(({ url }, response) => styles[url](response)))
+    const digest = (name, text, encoding = 'base64') => `${name}-${hash(name, text, encoding)}`
+    for (const path of Object.keys(styles))
+      for (const integrity of [
+        digest('sha256', 'ab'),
+        digest('sha256', 'other'),
+        `${digest('sha512', 'ab', 'base64url')}?option`,
+        `${digest('sha256', 'ab')} ${digest('sha384', 'other')}`,
+        `${digest('sha384', 'other')} ${digest('sha384', 'ab')}`,
+        digest('md5', 'other'),
+      ])
+        await fetch(`http://${host}:${port}${path}`, { integrity }).then(
+          async (response) => log(path, await response.text()),
+          ({ message }) => log(path, message),
+        )
+  },
+  async 'a listener that rejects under captureRejections ends only its connection'(log) {
+    EventEmitter.captureRejections = true
+    const server = http.createServer(async ({ url }, response) => {
+      response.setHeader('secret', 'a')
+      if (url === '/begun') response.writeHead(200)
+      throw new Error('planted')
+    })
+    const tcp = net.createServer(async (socket) => {
+      socket.on('error', ({ message }) => log(message))
+      throw new Error('planted')
+    })
+    EventEmitter.captureRejections = false
+    const port = await listening(server)
+    const response = await answer(http.get({ host, port }))
+    log(response.statusCode, response.headers.secret, await text(response))
+    log(await failure(() => body({ port, path: '/begun' })))
+    return text(net.connect(await listening(tcp), host))
   },
   'a socket that is aborted before it connects': async () =>
     (await event(new net.Socket({ signal: AbortSignal.abort() }), 'error')).name,

@@ -1,6 +1,7 @@
 // Uses `node:http2` directly. Node.js, programs and inline nodes must log the same.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { EventEmitter } from 'node:events'
 import http from 'node:http'
 import http2 from 'node:http2'
 import net from 'node:net'
@@ -217,6 +218,79 @@ export const edgeProbes = {
         client.on('error', () => {})
         log(headers, await readBody(client.request(headers, { endStream: true })))
       })
+  },
+  async 'a body must have its content-length'(log) {
+    for (const length of [0, 1, 2, 3])
+      for (const side of ['request', 'response'])
+        await withSession(async (client, server) => {
+          const declare = (sender) => (sender === side ? { 'content-length': length } : {})
+          let received = null
+          server.on('stream', (stream) => {
+            let body = ''
+            stream.on('error', () => {}).on('data', (chunk) => (body += chunk))
+            stream.on('end', () => {
+              if (stream.closed) return
+              received = body
+              stream.respond(declare('response'))
+              stream.end('ab')
+            })
+          })
+          client.on('error', () => {})
+          const request = client.request({ ...post, ...declare('request') }).end('ab')
+          // Recent releases of Node.js end the session for a long body, with another code.
+          const body = await readBody(request)
+          log(side, length, length < 2 ? typeof body : body, received)
+        })
+  },
+  async 'only some responses without a body may have a content-length'(log) {
+    for (const [method, status] of [
+      ['HEAD', 200],
+      ['GET', 304],
+      ['GET', 204],
+      ['GET', 200],
+    ])
+      await withSession(async (client, server) => {
+        server.on('stream', (stream) => {
+          stream.on('error', () => {})
+          stream.respond({ ':status': status, 'content-length': 2 }, { endStream: true })
+        })
+        client.on('error', () => {})
+        log(method, status, await readBody(client.request({ ':method': method })))
+      })
+  },
+  async 'a request without its declared body is not served'(log) {
+    for (const length of [2, 'x', 0])
+      await withSession(async (client, server) => {
+        server.on('stream', (stream) => log('served') ?? stream.end('a'))
+        log(await readBody(client.request({ 'content-length': length })))
+      })
+  },
+  async 'a listener that rejects under captureRejections ends only its request'(log) {
+    const listeners = {
+      stream: (stream, { ':path': path }) =>
+        path === '/begun' && stream.on('error', () => {}).respond(),
+      request: ({ url }, response) =>
+        url === '/begun' ? response.writeHead(200) : response.setHeader('a', 'b'),
+    }
+    EventEmitter.captureRejections = true
+    for (const [name, listener] of Object.entries(listeners))
+      await withSession(async (client, server) => {
+        server.on(name, async (...args) => {
+          listener(...args)
+          await sleep(20)
+          throw new Error('planted')
+        })
+        log(await trace(client.request()))
+        log(await readBody(client.request({ ':path': '/begun' })))
+      })
+    await withSession(async (client, _, peer) => {
+      peer.on('stream', async (stream) => {
+        stream.on('error', ({ message }) => log(message))
+        throw new Error('planted')
+      })
+      log(await readBody(client.request()))
+    })
+    EventEmitter.captureRejections = false
   },
   'a header with an invalid value is dropped': (log) =>
     withSession(async (client, server) => {
