@@ -1,3 +1,4 @@
+import { File as BufferFile } from 'node:buffer'
 import { generatePrime, randomBytes, randomInt, randomUUID, randomUUIDv7 } from 'node:crypto'
 import { lookup } from 'node:dns/promises'
 import { readFileSync } from 'node:fs'
@@ -243,6 +244,19 @@ it('date formats, marks and events use the virtual clock', { tags: 'slow' }, () 
     expect(new Event('a').timeStamp).toBe(performance.now())
   }),
 )
+
+it("a File gets the node's time, unless it is given one", async () => {
+  await runOnce(async () => {
+    await delay(5_000)
+    const form = new FormData()
+    form.append('a', new Blob([]))
+    const files = [new File([], 'a'), new BufferFile([], 'a'), form.get('a')]
+    for (const file of files) expect(file).toHaveProperty('lastModified', Date.now())
+    const given = new File([], 'a', new File([], 'b', { type: 'text/plain', lastModified: 7 }))
+    expect([given.type, given.lastModified, given.constructor]).toEqual(['text/plain', 7, File])
+  })
+  expect(new File([], 'a').lastModified).toBeGreaterThan(Date.UTC(2026, 0))
+})
 
 it("a write to the console's own stream is captured", async () => {
   const lines: unknown[] = []

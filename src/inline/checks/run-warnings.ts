@@ -6,6 +6,7 @@ import { listFaultWarnings } from '../../simulator/faults/validate.ts'
 import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Incarnation } from '../run/incarnation.ts'
+import { terminationName } from '../run/run-state.ts'
 import type { Watchers } from '../run/watchers.ts'
 
 /**
@@ -28,8 +29,15 @@ export function warnOfMissingValues(
 }
 
 /** Reports what the end of a run cuts short. */
-export function warnOfUnfinishedWork(test: Incarnation, watchers: Watchers): void {
-  warnOfUncheckedMessage(test, watchers)
+export function warnOfUnfinishedWork(
+  test: Incarnation,
+  watchers: Watchers,
+  { holds }: Scenario,
+): void {
+  const hasInvariant =
+    holds.some(({ name }) => name !== terminationName) ||
+    [...watchers].some(({ method }) => method === 'sim.always')
+  if (hasInvariant) warnOfUncheckedMessage(test)
   if (test.unawaited!.size > 0)
     emitDiagnostic({
       code: 'dropped-work',
@@ -49,13 +57,9 @@ export function warnOfUnawaitedEnding(): void {
   })
 }
 
-function warnOfUncheckedMessage(
-  { run, lastSend, instance }: Incarnation,
-  watchers: Watchers,
-): void {
+function warnOfUncheckedMessage({ run, lastSend, instance }: Incarnation): void {
   if (lastSend?.at !== instance.environment.now) return
-  const hasInvariant = [...watchers].some(({ method }) => method === 'sim.always')
-  if (hasInvariant && run.receivedAt.get(lastSend.to) !== lastSend.at)
+  if (run.receivedAt.get(lastSend.to) !== lastSend.at)
     emitDiagnostic({
       code: 'dropped-work',
       case: 'early-end',

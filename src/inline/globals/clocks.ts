@@ -2,6 +2,7 @@
 // one start until its next crash. Its `localNow` is its wall clock and `steadyNow` its monotonic
 // clock, both in µs.
 
+import buffer from 'node:buffer'
 import os from 'node:os'
 import perfHooks, {
   type EventLoopUtilization,
@@ -65,6 +66,23 @@ function wrapDate(): void {
   })
   // Cloning libraries detect dates with `value.constructor === Date`.
   if (Date.prototype.constructor === original) Date.prototype.constructor = Date
+}
+
+/** Without the option `lastModified`, a `File` reads the real clock without using `Date`. */
+function wrapFile(): void {
+  const { File: original } = buffer
+  wrap(buffer, 'File', {
+    construct(target, args, newTarget) {
+      const node = findCurrentNode()
+      if (node !== null && args.length >= 2) {
+        const { type, endings, lastModified = readWallClock(node) } = args[2] ?? {}
+        args[2] = { type, endings, lastModified }
+      }
+      return Reflect.construct(target, args, newTarget)
+    },
+  })
+  original.prototype.constructor = buffer.File
+  if (Object.is(globalThis.File, original)) Reflect.set(globalThis, 'File', buffer.File)
 }
 
 const readMillis = (node: Incarnation) => readUptime(node) / 1_000
@@ -152,6 +170,7 @@ export function refuseTemporalClock(realm = globalThis): void {
 export function wrapClocks(): void {
   wrapDate()
   wrapDateFormats()
+  wrapFile()
   wrapPerformance()
   refuseTemporalClock()
   const uptime = (node: Incarnation) => readUptime(node) / seconds(1)

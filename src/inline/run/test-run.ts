@@ -128,7 +128,7 @@ export class TestRun {
         this.watchers.watch(test, checkHiddenFailures)
         return
       }
-      warnOfUnfinishedWork(test, this.watchers)
+      warnOfUnfinishedWork(test, this.watchers, this.scenario!)
       completeRun(this.control, this.watchers, test, this.scenario!.until)
     }
     const onSettled = () => {

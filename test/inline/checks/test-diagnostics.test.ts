@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { createServer } from 'node:http'
 import * as fc from 'fast-check'
-import { ms, seconds, serviceFaults } from 'lightcone'
+import { linearizable, ms, registerModel, seconds, serviceFaults } from 'lightcone'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { describe, expect, it } from 'vitest'
 import { inlineProgram } from '../../programs/inline-programs.ts'
@@ -125,6 +125,20 @@ const cases: Record<string, Case> = {
       await (isMended ? sim.call('a', 1) : sim.send('a', 1))
     },
     finding: /returned false/,
+  },
+  'a property misses the last message': {
+    key: 'dropped-work:last-message',
+    options: { holds: [linearizable(registerModel({ initial: 0 }))] },
+    createBody: (isMended) => async (sim) => {
+      const read = (node, value) => node.record({ f: 'read' }, async () => value)
+      sim.node('a', async (node) => {
+        node.onMessage(() => read(node, 1))
+        await read(node, 0)
+      })
+      await sim.sleep(ms(10))
+      await (isMended ? sim.call('a', 1) : sim.send('a', 1))
+    },
+    finding: /linearizability is violated/,
   },
   'the port is wrong': {
     key: 'not-exercised:successful-call',
