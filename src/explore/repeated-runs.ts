@@ -64,7 +64,7 @@ function hashOutcome({ events, endedAt, stats, states, history }: Run): number {
 
 function createVariableError({ plan }: Run): UsageError {
   return new UsageError(
-    `Expected the seed ${plan.seed} to give the same run again, but its repetition differs. Something outlives a run, such as a variable of a module that a handler changes. Real nodes would not share it, and a crash would reset it. Keep it in the node's state; lightcone run --check-determinism names the first event that differs.`,
+    `Expected the seed ${plan.seed} to give the same run again, but its repetition differs. Something outlives a run, such as a variable of a module that a handler changes. Real nodes would not share it, and a crash would reset it. Keep it in the node's state. Or a handler uses a random or clock function that it has imported by name, such as randomUUID of node:crypto; use ctx.random or ctx.now. lightcone run --check-determinism names the first event that differs.`,
   )
 }
 

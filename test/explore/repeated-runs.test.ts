@@ -1,3 +1,4 @@
+import crypto from 'node:crypto'
 import {
   always,
   alwaysWithMemory,
@@ -63,6 +64,13 @@ function countInModule(fields) {
   let next = 0
   return createPayments((state) => (state.token = ++next), fields)
 }
+
+it('a random function that is imported by name is refused', () => {
+  // vitest would turn a named import into a member of the module, which has a trap.
+  const { randomInt } = crypto
+  const subject = createPayments((state) => (state.token = randomInt(2 ** 47)))
+  expect(() => run(subject)).toThrow('imported by name')
+})
 
 describe('a variable outside the state', () => {
   it('is refused if it keeps changing', () => {
