@@ -38,7 +38,7 @@ const modes: Readonly<Record<string, Mode>> = {
   saved: { ...run, saved: 'lock.ts' },
   ui: {
     command: `node ${main} ui lock.ts --no-open`,
-    verdict: run.verdict,
+    verdict: /mutual exclusion/,
     saved: 'lock.ts',
     watches: true,
   },
