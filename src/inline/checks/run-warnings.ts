@@ -35,7 +35,7 @@ export function warnOfUnfinishedWork(
   { holds }: Scenario,
 ): void {
   const hasInvariant =
-    holds.some(({ name }) => name !== terminationName) ||
+    holds.some(({ name, type }) => name !== terminationName && type !== 'sometimes') ||
     [...watchers].some(({ method }) => method === 'sim.always')
   if (hasInvariant) warnOfUncheckedMessage(test)
   if (test.unawaited!.size > 0)

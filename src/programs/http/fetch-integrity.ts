@@ -24,7 +24,9 @@ export function checkIntegrity(body: Body, integrity: string): Promise<void> {
 
 /** Only the strongest algorithm of the list counts. A list without a known one accepts any bytes. */
 function hasDigest(bytes: Buffer, integrity: string): boolean {
-  const entries = integrity.split(/\s+/).map((entry) => entry.replace(/\?.*/, ''))
+  const entries = integrity
+    .split(/\s+/)
+    .map((entry) => entry.replace(/\?.*/, '').replace(/^sha/i, 'sha'))
   const algorithm = ALGORITHMS.find((name) => entries.some((entry) => entry.startsWith(name)))
   if (algorithm === undefined) return true
   const expected = `${algorithm}-${hash(algorithm, bytes, 'base64url')}`

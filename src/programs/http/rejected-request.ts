@@ -1,4 +1,4 @@
-import { STATUS_CODES } from 'node:http'
+// Inline tests load this too, so it may not import `node:http`, which would load undici early.
 
 export const INTERNAL_SERVER_ERROR = 500
 
@@ -21,5 +21,5 @@ export function failResponse(response: PendingResponse): void {
   }
   for (const name of response.getHeaderNames()) response.removeHeader(name)
   response.statusCode = INTERNAL_SERVER_ERROR
-  response.end(STATUS_CODES[INTERNAL_SERVER_ERROR]!)
+  response.end('Internal Server Error')
 }

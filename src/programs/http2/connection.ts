@@ -10,6 +10,7 @@ import {
   endsStream,
   errorCodes,
   type Field,
+  findField,
   frameFlags,
   frameTypes,
   type Http2Frame,
@@ -118,6 +119,7 @@ export class Connection {
     const flags = frameFlags.endHeaders | (isLast ? frameFlags.endStream : 0)
     this.send(frameTypes.headers, flags, stream.id, writeFields(fields))
     stream.isOpen = stream.hasSentHeaders = true
+    stream.hasSentLength ||= findField(fields, 'content-length') !== undefined
     if (isLast) this.noteSentEnd(stream)
     else if (stream.isEndDue) this.end(stream)
     else this.sendData([stream])

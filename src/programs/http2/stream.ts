@@ -130,8 +130,9 @@ export class Stream {
 
   finish(done: Done): void {
     this.whenReady((connection, state) => {
-      if (this.trailers === 'none') connection.end(state)
-      else this.host.nextTick(() => this.requestTrailers())
+      if (this.trailers !== 'none') this.host.nextTick(() => this.requestTrailers())
+      // An end before the reset would break the declared length, and Node.js 26 sends none.
+      else if (!(this.isAborted && state.hasSentLength)) connection.end(state)
       this.api.once('finish', () => this.destroyIfDone())
       done()
     })

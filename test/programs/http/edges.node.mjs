@@ -177,6 +177,7 @@ await each({
         `${digest('sha512', 'ab', 'base64url')}?option`,
         `${digest('sha256', 'ab')} ${digest('sha384', 'other')}`,
         `${digest('sha384', 'other')} ${digest('sha384', 'ab')}`,
+        digest('SHA256', 'other'),
         digest('md5', 'other'),
       ])
         await fetch(`http://${host}:${port}${path}`, { integrity }).then(
