@@ -73,12 +73,14 @@ function usesNodeTest(): boolean {
 }
 
 function observeNodeTest(): void {
-  wrap(AsyncResource.prototype, 'runInAsyncScope', {
-    apply(run, resource, args) {
-      if ('subtests' in resource && 'timeout' in resource) addNodeTest(resource)
-      return Reflect.apply(run, resource, args)
-    },
-  })
+  // Node.js 26.0 calls a test through the first. 26.15 overrides that, and calls the second in it.
+  for (const method of ['runInAsyncScope', 'triggerAsyncId'])
+    wrap(AsyncResource.prototype, method, {
+      apply(original, resource, args) {
+        if ('subtests' in resource && 'timeout' in resource) addNodeTest(resource)
+        return Reflect.apply(original, resource, args)
+      },
+    })
 }
 
 function addNodeTest(test: NodeTest): void {

@@ -58,3 +58,12 @@ it('the runs of a vitest test stop when it times out, and ignore later stubs', {
   const report = readFileSync(path, 'utf8')
   expect(JSON.parse(report), report).toMatchObject({ numFailedTests: 1, numPassedTests: 2 })
 })
+
+it('real timers fire between the runs of a test of node:test', { tags: 'slow' }, () => {
+  const project = new BuiltCommand()
+  onTestFinished(() => project.remove())
+  project.link('node_modules/lightcone', builtPackage())
+  project.write('a.test.cjs', readFileSync('test/installed/jest/event-loop.spec.js', 'utf8'))
+  const { stdout } = spawnSync(process.execPath, ['--test'], { cwd: project.folder })
+  expect(String(stdout)).toContain('pass 2')
+})
