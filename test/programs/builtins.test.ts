@@ -1,13 +1,17 @@
 import { execFileSync } from 'node:child_process'
 import { readdirSync } from 'node:fs'
+import { ServerResponse } from 'node:http'
 import { resolve } from 'node:path'
 import { expect, it } from 'vitest'
 import { minutes, scenario } from '../../src/engine.ts'
 import { program } from '../../src/entries/host.ts'
 import { emptyFolder, runAndGetOutput } from './inline-programs.ts'
 
-const files = readdirSync('test/programs', { recursive: true, encoding: 'utf8' }).filter((file) =>
-  file.endsWith('.node.mjs'),
+const runsOnThisNode = (file: string) =>
+  !file.endsWith('information.node.mjs') || 'writeInformation' in ServerResponse.prototype
+
+const files = readdirSync('test/programs', { recursive: true, encoding: 'utf8' }).filter(
+  (file) => file.endsWith('.node.mjs') && runsOnThisNode(file),
 )
 
 it.each(files)(

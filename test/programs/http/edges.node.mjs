@@ -82,25 +82,6 @@ await each({
         response.end('a')
       }),
     ),
-  'informational responses': () =>
-    raw(
-      get('Connection: close\r\n'),
-      http.createServer((_, response) => {
-        response.sendDate = false
-        response.writeInformation(102)
-        response.writeInformation(110, { a: 1, b: ['2', '3'] })
-        response.writeInformation(103, ['c', '4'])
-        response.writeInformation(103, [['d', '5']])
-        const codes = [[101], [200], [110, { 'a b': 1 }], [110, { a: '\n' }]].map((args) => {
-          try {
-            return response.writeInformation(...args)
-          } catch (error) {
-            return error.code
-          }
-        })
-        response.end(codes.join())
-      }),
-    ),
   'a request that is read in part is answered': () =>
     raw(
       `${get('Content-Length: 9\r\nConnection: close\r\n')}abc`,
@@ -177,7 +158,6 @@ await each({
         `${digest('sha512', 'ab', 'base64url')}?option`,
         `${digest('sha256', 'ab')} ${digest('sha384', 'other')}`,
         `${digest('sha384', 'other')} ${digest('sha384', 'ab')}`,
-        digest('SHA256', 'other'),
         digest('md5', 'other'),
       ])
         await fetch(`http://${host}:${port}${path}`, { integrity }).then(

@@ -30,6 +30,22 @@ it.each(['client', 'server'])(
   },
 )
 
+it.each(['client', 'server'].flatMap((closer) => [0, 8].map((code) => [closer, code])))(
+  'a reset by the %s with code %i within a declared body is no error, as in Node.js 26.15',
+  (closer, code) => {
+    const output = run(`const http2 = require('http2')
+    const length = { 'content-length': 10 }
+    const use = (side, stream) => {
+      stream.resume().write('ab')
+      if (side === '${closer}') setTimeout(() => stream.close(${code}), 20)
+      else stream.on('close', () => log('closed with', stream.rstCode))
+    }
+    http2.createServer().on('stream', (stream) => stream.respond(length) ?? use('server', stream)).listen(80)
+    use('client', http2.connect('http://localhost').request({ ':method': 'POST', ...length }))`)
+    expect(output).toEqual([`closed with ${code}`])
+  },
+)
+
 it.each([
   ['close', 'ERR_HTTP2_GOAWAY_SESSION'],
   ['destroy', 'ERR_HTTP2_INVALID_SESSION'],

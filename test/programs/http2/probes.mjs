@@ -258,25 +258,6 @@ export const edgeProbes = {
         log(method, status, await readBody(client.request({ ':method': method })))
       })
   },
-  async 'a stream that is closed within its declared body has no error'(log) {
-    const length = { 'content-length': 10 }
-    for (const code of [NGHTTP2_CANCEL, 0]) {
-      const close = (stream) => stream.close(code)
-      const upload = (client) => {
-        const stream = client.request({ ...post, ...length })
-        stream.write('ab', () => setTimeout(close, 20, stream))
-        return stream
-      }
-      const download = (stream) => {
-        stream.respond(length)
-        stream.write('ab', () => setTimeout(close, 20, stream))
-      }
-      const { server } = await exchange(() => {}, upload)()
-      const { client } = await exchange(download, get)()
-      for (const events of [server, client])
-        log(events.includes('ERR_HTTP2_STREAM_ERROR'), events.at(-1))
-    }
-  },
   async 'a request without its declared body is not served'(log) {
     for (const length of [2, 'x', 0])
       await withSession(async (client, server) => {
