@@ -41,8 +41,8 @@ class WarmThread implements PoolWorker {
   private readonly listeners: Parameters<PoolWorker['on']>[] = []
   private thread: Worker | undefined
   /**
-   * Whether the thread stopped cleanly, with none of the project's code left in it. One that was
-   * stopped by force may be in the middle of a test.
+   * Whether the thread stopped cleanly, with none of the project's code and no pending call left in
+   * it. One that was stopped by force may be in the middle of a test.
    */
   private isClean = false
 
@@ -62,7 +62,7 @@ class WarmThread implements PoolWorker {
     this.idle.delete(this.thread)
     this.thread.ref()
     this.on('message', (response) => {
-      if (response?.type === 'stopped') this.isClean = !response.error && !response.hasProjectCode
+      if (response?.type === 'stopped') this.isClean = !response.error && !response.isDirty
     })
     return Promise.resolve()
   }

@@ -24,28 +24,45 @@ const listeners: ((message: unknown) => void)[] = []
 const ownFolder = fileURLToPath(new URL('..', import.meta.url))
 let latestState: WorkerGlobalState | undefined
 let scope: FileScope | undefined
+/** Unset between runs. */
+let activeRpc: WorkerGlobalState['rpc'] | undefined
+/**
+ * Whether vitest was called after the latest run, as by a timer that logs. It may never reply, and
+ * the thread's next run would wait for that reply.
+ */
+let hasLateCall = false
 
 function createRunner(method: 'run' | 'collect'): Parameters<typeof vitest.init>[0]['runTests'] {
-  return (state, traces) => {
+  return async (state, traces) => {
     latestState = state
     // An idle thread stays hermetic. Under `isolate: false`, files share a scope with their modules.
     if (scope?.hasEnded !== false) {
       closeFileScope()
       scope = openFileScope()
     }
-    state.rpc = withoutModuleSnapshot(state.rpc)
-    return vitest.runBaseTests(method, state, traces)
+    hasLateCall = false
+    activeRpc = state.rpc
+    state.rpc = wrapRpc(state.rpc)
+    try {
+      await vitest.runBaseTests(method, state, traces)
+    } finally {
+      activeRpc = undefined
+    }
   }
 }
 
-/**
- * In vitest 5.1, a new worker fetches a snapshot of the transformed modules, and never updates it.
- * Without one, it requests each module's current code.
- */
-function withoutModuleSnapshot(rpc: WorkerGlobalState['rpc']): WorkerGlobalState['rpc'] {
+function wrapRpc(rpc: WorkerGlobalState['rpc']): WorkerGlobalState['rpc'] {
   return new Proxy(rpc, {
-    get: (target, key) =>
-      key === 'fetchWarmModules' ? () => Promise.resolve(null) : Reflect.get(target, key),
+    get(target, key) {
+      // In vitest 5.1, a new worker fetches a snapshot of the transformed modules, and never updates
+      // it. Without one, it requests each module's current code.
+      if (key === 'fetchWarmModules') return () => Promise.resolve(null)
+      if (activeRpc !== undefined) return Reflect.get(activeRpc, key)
+      // vitest would not reply to an idle thread, and would report its calls with the next run.
+      if (scope?.hasEnded) return () => Promise.resolve()
+      hasLateCall = true
+      return Reflect.get(target, key)
+    },
   })
 }
 
@@ -87,7 +104,7 @@ scopeTimers(globalThis, findFileScope)
 vitest.init({
   post(response) {
     const isLast = response?.type === 'stopped'
-    port.postMessage(isLast ? { ...response, hasProjectCode: hasProjectCode() } : response)
+    port.postMessage(isLast ? { ...response, isDirty: hasLateCall || hasProjectCode() } : response)
   },
   on(listener) {
     listeners.push(listener)
