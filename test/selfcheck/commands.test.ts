@@ -2,7 +2,7 @@
 
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
-import { simulate, verify } from 'lightcone'
+import { type Run, simulate, verify } from 'lightcone'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { exitCodes } from '../../src/cli/exit-codes.ts'
 import { listSeeds, runCampaign } from '../../src/explore/campaign.ts'
@@ -22,6 +22,8 @@ import { scenarioCases } from './scenario-cases.ts'
 const seeds = [...listSeeds(1, 20)]
 
 const versions: Version[] = ['bug', 'fix']
+
+const hasFault = ({ stats }: Run) => stats.dropped.loss > 0 || Object.keys(stats.faults).length > 0
 
 describe('the command line', { tags: 'slow' }, () => {
   let command: BuiltCommand
@@ -71,10 +73,15 @@ describe('the command line', { tags: 'slow' }, () => {
       const scenario = buildScenario(specification, version)
       const { batch } = runCampaign(scenario, { seeds, firstGuidedRun: 1 })
       const summary = listLines(version).find(({ type }) => type === 'scenario')
+      // A test is undecided if none of its runs, which include the searches, has a declared fault.
+      const missesRareLoss =
+        specification.faults.includes('rareLoss') &&
+        !seeds.some((seed) => hasFault(simulate(scenario, { seed })))
+      const verdictOfPass = missesRareLoss ? expect.toBeOneOf(['passed', 'undecided']) : 'passed'
       expect(summary, hint).toMatchObject({
         seeds: batch.seeds,
         passed: batch.passed,
-        verdict: batch.failed === 0 ? 'passed' : 'failed',
+        verdict: batch.failed === 0 ? verdictOfPass : 'failed',
       })
       // Threads finish the batch of a failing search, whereas a test stops within it.
       if (batch.failed === 0)

@@ -88,4 +88,19 @@ export const regressions: Readonly<Record<string, ScenarioCase>> = {
     features: ['part', 'watchdog', 'keyedTimers'],
     stages: ['explain'],
   },
+  'runs that are cut short may leave toUphold undecided with diagnostics': {
+    protocol: 'lease',
+    depth: 1,
+    faults: ['races'],
+    features: [],
+    stages: ['toUphold'],
+  },
+  'endless clogs block a connection, and so the bug': {
+    protocol: 'counter',
+    depth: 1,
+    faults: ['clogs'],
+    features: ['withoutHealAt'],
+    usesConnections: true,
+    stages: ['simulate'],
+  },
 }

@@ -33,8 +33,9 @@ export function callToUphold(scenario: Scenario, options: UpholdOptions, propert
     else expect(scenario).toUphold(property, all)
     return { pass: true, message: () => '' }
   } catch (error) {
-    // Only the error of an unmet expectation has a lazy message.
-    if (!Object.getOwnPropertyDescriptor(error, 'message')?.get) throw error
+    // An unmet expectation has a lazy message, and a test that diagnostics leave undecided lists them.
+    const isUnmet = Object.getOwnPropertyDescriptor(error, 'message')?.get !== undefined
+    if (!isUnmet && !Object.hasOwn(error as Error, 'diagnostics')) throw error
     return { pass: false, message: () => (error as Error).message }
   }
 }

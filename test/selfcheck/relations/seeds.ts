@@ -52,7 +52,15 @@ export function* checkSeeds(specification: Specification): Alarms {
       detail: { failing, unobserved },
     }
   if (failing.length > 0) return
-  const isFrequent = listSeeds({ ...specification, features: [] }).length >= seedCount / 2
-  if (isFrequent && !findFailingRun(buildScenario(specification, 'bug')))
+  const scenario = buildScenario(specification, 'bug')
+  const plain = buildScenario({ ...specification, features: [] }, 'bug')
+  // Faults that never end can block a connection for good, and so prevent a failure after `healAt`.
+  const failures = listFailingRuns(plain).filter(
+    ({ violations }) =>
+      !specification.usesConnections ||
+      scenario.healAt !== null ||
+      violations[0]!.at < plain.healAt!,
+  )
+  if (failures.length >= seedCount / 2 && !findFailingRun(scenario))
     yield { name: 'a feature hides the bug' }
 }
