@@ -112,7 +112,7 @@ describe.each([
 
   describe.each(Object.entries(runners))('under %s', (_, { preamble, args }) => {
     it.each(importOrders)('no import %s lightcone reaches a real file', (order) => {
-      writeFiles(createGuardProject(preamble))
+      writeFiles(createGuardProject(preamble, (...args) => consumer.run('node', ...args)))
       expect(() => consumer.run('node', ...args, `${order}.test.mjs`)).not.toThrow()
     })
   })

@@ -63,6 +63,9 @@ function listCalls(folder, descriptor) {
   }
 }
 
+const listNames = () =>
+  Object.entries(listCalls('', 0)).map(([id, functions]) => [id, Object.keys(functions)])
+
 function describeFolder(folder) {
   const describe = (name) => `${name} ${fs.lstatSync(join(folder, name)).ctimeMs}`
   return fs.readdirSync(folder).map(describe).join()
@@ -116,4 +119,4 @@ async function listEscapes(simulated, forms) {
   return [...escapes]
 }
 
-module.exports = { listCalls, listEscapes }
+module.exports = { listEscapes, listNames }

@@ -1,5 +1,8 @@
+import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
-import { listCalls } from './guard-probe.cjs'
+import { join } from 'node:path'
+
+const probe = join(import.meta.dirname, 'guard-probe.cjs')
 
 export const importOrders = ['before', 'after'] as const
 
@@ -7,10 +10,14 @@ export const importOrders = ['before', 'after'] as const
  * Returns the files of a project in which `<order>.test.mjs` loads Node's modules before or after
  * lightcone, in every form, and fails if a guarded function escapes.
  * @param preamble Declares `test`, unless the runner has it as a global.
+ * @param runNode Runs the version of Node whose exports the project imports.
  */
-export function createGuardProject(preamble: string): Record<string, string> {
-  const calls = listCalls('', 0)
-  const modules = Object.entries(calls).map(([id, functions]) => [id, Object.keys(functions)])
+export function createGuardProject(
+  preamble: string,
+  runNode = (...args: string[]) => execFileSync(process.execPath, args, { encoding: 'utf8' }),
+): Record<string, string> {
+  const listing = 'JSON.stringify(require(process.argv[1]).listNames())'
+  const modules: [string, string[]][] = JSON.parse(runNode('--print', listing, probe))
   const imports = modules.map(
     ([id, names], index) => `
       import default${index}, * as namespace${index} from 'node:${id}'
@@ -38,7 +45,7 @@ export function createGuardProject(preamble: string): Record<string, string> {
       }, 600_000)`
   }
   return {
-    'guard-probe.cjs': readFileSync(new URL('guard-probe.cjs', import.meta.url), 'utf8'),
+    'guard-probe.cjs': readFileSync(probe, 'utf8'),
     'forms.mjs': `import { createRequire } from 'node:module'
       const require = createRequire(import.meta.url)
       export const forms = { named: {}, default: {}, namespace: {}, required: {}, copied: {} }
