@@ -247,8 +247,10 @@ describe('test files', { tags: 'slow' }, () => {
 
   it('start afresh in a warm thread, without the timers of a hermetic file', async () => {
     const report = "console.log('execution ' + (globalThis.count = (globalThis.count ?? 0) + 1))"
+    // The thread would be replaced if the timer logged its refused request just after the file.
+    const silence = 'console.error = () => {}'
     const { project, options, received } = await createProject({
-      'a.test.mjs': toTest(`await fillBatch(); ${report}`),
+      'a.test.mjs': toTest(`await fillBatch(); ${report}`, silence),
       'vitest.config.mjs': toConfig('pool: warmThreads'),
     })
     const child = spawn(process.execPath, [vitest, '--watch'], options)
