@@ -1,4 +1,4 @@
-import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { planOf, simulate } from 'lightcone'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
@@ -51,6 +51,7 @@ const releases = [
   'df7c8c45c',
   '8ad77e966',
   '059eb116a',
+  '591f374d0',
 ]
 
 describe.each(releases)('the shard files of %s', (release) => {
@@ -334,6 +335,69 @@ describe('the further files of 059eb116a', { tags: 'slow' }, () => {
     expect(listHashes(stderr)).toEqual(readHashes('stores-hashes.txt', '059eb116a'))
     for (const title of readdirSync('test/released/059eb116a/__failures__/stores.test.ts'))
       expect(stderr).toMatch(new RegExp(`saved failure.*${title}.*\\.json.* fails`, 'i'))
+  })
+})
+
+describe('the further files of 591f374d0', { tags: 'slow' }, () => {
+  const readReleased = (name: string) => read(name, '591f374d0')
+
+  test.for([
+    ['streams, files, an inline fetch, timers and a loop', 'further'],
+    ['changes of membership and a request that hangs', 'stores'],
+  ])('the failures of %s replay with their hashes', ([, name]) => {
+    const file = `${name}.test.ts`
+    const project = createProjectWithPrograms('591f374d0')
+    const stderr = runInlineTests(project, file, readReleased(`${file}.txt`))
+    expect(listHashes(stderr)).toEqual(splitLines(readReleased(`${name}-hashes.txt`)))
+    for (const title of readdirSync(`test/released/591f374d0/__failures__/${file}`))
+      expect(stderr).toMatch(new RegExp(`saved failure.*${title}.*\\.json.* fails`, 'i'))
+  })
+
+  test('the tokens of inline tests give the same runs', () => {
+    const project = createProjectWithPrograms('591f374d0')
+    rmSync(resolve(project.folder, '__failures__'), { recursive: true })
+    project.write('tokens.json', readReleased('inline-tokens.json'))
+    const stderr = runInlineTests(project, 'further.test.ts', readReleased('further.test.ts.txt'))
+    expect(listHashes(stderr)).toEqual(splitLines(readReleased('further-hashes.txt')))
+  })
+
+  test('failures of check keep their buffers, prototypes and assert function', async () => {
+    const project = createProjectWithPrograms('591f374d0')
+    const { out } = await project.run(['corpus', 'list', '--json', '--corpus', 'further-corpus'])
+    expect(parseLines(out).map(({ outcome }) => outcome)).toEqual(['reproduced', 'undecided'])
+    const source = readReleased('plans.test.ts.txt')
+    expect(runInlineTests(project, 'plans.test.ts', source, '-t', 'a property')).toMatch(
+      /saved before.*it-fits-d2dc742e\.json/i,
+    )
+    rmSync(resolve(project.folder, 'further-corpus/bytes/it-fits-d2dc742e.json'))
+    expect(runInlineTests(project, 'plans.test.ts', source, '-t', 'an assert')).toMatch(
+      /saved before.*no-crash-6623e890\.json/i,
+    )
+  })
+
+  test('its campaign log is read', async () => {
+    const args = ['ledger', '--json', '--since', '876000h']
+    const { out } = await createProjectWithPrograms('591f374d0').run(args)
+    expect(parseLines(out)).toMatchObject(parseLines(readReleased('ledger-report.jsonl')))
+  })
+
+  test("a branch's token and its plan give the run that the page showed", async () => {
+    const project = createProjectWithPrograms('591f374d0')
+    for (const plan of [readReleased('browser/plan-token.txt').trim(), 'browser/plan.json']) {
+      const { code, out } = await project.run(['replay', plan])
+      expect([code, out]).toEqual([0, expect.stringContaining('1b22f70a1e432588')])
+    }
+  })
+
+  test('a link to the playground keeps its parameter and its change of members', () => {
+    const [, fragment] = readReleased('browser/playground-link.txt').trim().split('#')
+    const { setup, edits, time } = decodeLink(fragment!)
+    const source = { engine: '0', scenario: 'live-raft' }
+    const session = new PlayableScenario(liveRaft, lecture, source).start(setup, edits)
+    session.seek(time)
+    const plan = session.exportPlan()
+    expect(plan.parameters).toMatchObject({ ignoresRemoved: true })
+    expect(simulate(liveRaft, { plan }).states.admin).toMatchObject({ fulfilled: 1 })
   })
 })
 

@@ -38,6 +38,12 @@ async function solveAt(url: string, name = 'time/one'): Promise<void> {
   await student.solve(name)
 }
 
+async function store(values: Record<string, string>): Promise<void> {
+  command.write('blank.html', '')
+  await student.page.goto(pathToFileURL(join(command.folder, 'blank.html')).href)
+  await student.page.evaluate(`Object.assign(localStorage, ${JSON.stringify(values)})`)
+}
+
 const removeSite = () => rmSync(join(command.folder, 'site'), { recursive: true })
 
 function moveSite(to: string): string {
@@ -118,12 +124,6 @@ describe('what 0.10.0 stored', () => {
   const items: Record<string, string> = JSON.parse(`${read('local-storage.json')}`)
   const { 'progress.json': progress, ...answers } = readZip(read('lightcone-course.zip'))
 
-  async function store(values: Record<string, string>): Promise<void> {
-    command.write('blank.html', '')
-    await student.page.goto(pathToFileURL(join(command.folder, 'blank.html')).href)
-    await student.page.evaluate(`Object.assign(localStorage, ${JSON.stringify(values)})`)
-  }
-
   async function buildShippedSite(...args: string[]): Promise<string> {
     expect((await command.run(['learn', '--site', 'site', ...args])).err).toBe('')
     return pathToFileURL(join(command.folder, 'site/index.html')).href
@@ -188,4 +188,18 @@ describe('what 0.10.0 stored', () => {
     await student.click('Copy them here')
     await student.page.getByText('1 of 2 done').waitFor()
   })
+})
+
+test('the storage and the zip file of 0.11.0 are each carried over whole', async () => {
+  const read = (file: string) => readFileSync(`test/released/591f374d0/browser/${file}`)
+  await store(JSON.parse(`${read('local-storage.json')}`))
+  command.write('site/index.html', '<meta name="generator" content="lightcone learn --site">')
+  command.write('site/lightcone/contents.js', `${read('contents.js.txt')}`)
+  expect(await countDoneAt(await buildSite(command, 'site'))).toBe(1)
+  const files = readZip(read('lightcone-course.zip'))
+  expect(readZip(await student.download())).toEqual(files)
+  await student.page.evaluate('localStorage.clear()')
+  await student.import({ 'lightcone-course.zip': read('lightcone-course.zip') })
+  expect(await student.countDone()).toBe(1)
+  expect(readZip(await student.download())).toEqual(files)
 })

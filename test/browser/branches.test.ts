@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { exitCodes } from '../../src/cli/exit-codes.ts'
@@ -189,6 +190,15 @@ test('a link of 0.10.0 opens its branch', async () => {
     'shrunk ✗ paid once',
     'branch passed',
   ])
+  await page.close()
+})
+
+test('a link of 0.11.0 opens its branch of the shrunk run', async () => {
+  command.write('lock.ts', readFileSync('test/released/lock.ts', 'utf8'))
+  const hash = readFileSync('test/released/591f374d0/browser/viewer-link.txt', 'utf8').trim()
+  const { page } = await open(['replay', 'lock.ts', '--seed', '1'], hash)
+  await page.getByText('branch passed').first().waitFor()
+  expect(await readShownRun(page)).toEqual({ verdict: 'passed', hash: '1b22f70a1e432588' })
   await page.close()
 })
 
