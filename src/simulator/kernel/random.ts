@@ -1,4 +1,5 @@
 import alea from 'seedrandom/lib/alea.js'
+import { checkPick, checkSample, countIntegers, resolveOutOf } from './draw-arguments.ts'
 import { UsageError } from './errors.ts'
 import { mix } from './mix.ts'
 
@@ -61,9 +62,7 @@ export class Random {
    * @throws UsageError unless both are integers and min ≤ max.
    */
   int(min: number, max: number): number {
-    const span = max - min + 1
-    if (!(span >= 1) || !Number.isSafeInteger(span) || !Number.isSafeInteger(min))
-      throwInvalidRange(min, max)
+    const span = countIntegers(min, max)
     const fraction = span <= 4_294_967_296 ? this.nextFraction() : this.nextFraction53()
     return min + Math.floor(fraction * span)
   }
@@ -78,18 +77,23 @@ export class Random {
     )
   }
 
-  /** Returns true with probability `parts / outOf`. `outOf` defaults to one million. */
-  chance(parts: number, outOf = 1_000_000): boolean {
-    return this.nextFraction() * outOf < parts
+  /**
+   * Returns true with probability `parts / outOf`. `outOf` defaults to one million, the unit of
+   * `percent`.
+   * @throws UsageError if an argument is no number, or for a fraction such as 0.1 without `outOf`.
+   * @example
+   * random.chance(1, 10) // or random.chance(percent(10))
+   */
+  chance(parts: number, outOf?: number): boolean {
+    return this.nextFraction() * resolveOutOf(parts, outOf) < parts
   }
 
   /**
    * Returns a uniformly chosen item.
-   * @throws UsageError if `items` is empty.
+   * @throws UsageError unless `items` is an array with at least one.
    */
   pick<T>(items: readonly T[]): T {
-    if (items.length === 0)
-      throw new UsageError('Expected random.pick to get at least one item, got none.')
+    checkPick(items)
     return items[Math.floor(this.nextFraction() * items.length)]!
   }
 
@@ -105,17 +109,14 @@ export class Random {
     return shuffled
   }
 
-  /** `count` distinct items in a random order (all of them when there are fewer). */
+  /**
+   * `count` distinct items in a random order (all of them when there are fewer).
+   * @throws UsageError unless `count` is 0 or more.
+   */
   sample<T>(items: readonly T[], count: number): T[] {
+    checkSample(items, count)
     return this.shuffle(items).slice(0, count)
   }
-}
-
-// A separate function, to keep `int` small enough for V8 to inline.
-export function throwInvalidRange(min: number, max: number): never {
-  throw new UsageError(
-    `Expected random.int(min, max) with whole numbers and min ≤ max, got (${min}, ${max}).`,
-  )
 }
 
 /**

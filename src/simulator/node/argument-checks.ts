@@ -3,9 +3,11 @@
  * checker.
  */
 import { formatValue } from '../data/format.ts'
+import { isRecord } from '../data/kind.ts'
 import { UsageError } from '../kernel/errors.ts'
-import type { Micros } from '../kernel/time.ts'
-import type { AnyMessage, NodeId } from './context.ts'
+import { type Micros, roundDelay } from '../kernel/time.ts'
+import { type Arrivals, isArrivals } from './arrivals.ts'
+import type { AnyMessage, Delay, NodeId } from './context.ts'
 import type { NodeSpec } from './definition.ts'
 
 /** @throws UsageError unless the message has a type. */
@@ -56,16 +58,42 @@ export function checkConnect(self: NodeId, to: NodeId): void {
     throw new UsageError(`Expected ctx.connect(to) at ${self} to name another node, got itself.`)
 }
 
-/** @throws UsageError unless the delay is a whole number of µs, 0 or more. */
-export function checkDelay(delay: Micros, timeout: string): void {
-  if (!Number.isSafeInteger(delay) || delay < 0) throwInvalidDelay(delay, timeout)
+/** @throws UsageError unless the arguments of `ctx.after` have a delay, a name and a usable key. */
+export function checkTimer(delay: Delay | Arrivals, timeout: string, key: string): void {
+  const isValid = isDelay(delay) || isArrivals(delay)
+  // All objects would have the same text, and so name one timer.
+  if (!isValid || typeof timeout !== 'string' || isRecord(key))
+    throwInvalidTimer(delay, timeout, key)
 }
 
-// A separate function, to keep `checkDelay` small enough for V8 to inline.
-function throwInvalidDelay(delay: Micros, timeout: string): never {
+/** @param call How the context was called, such as `ctx.sleep(delay)`. */
+export function throwInvalidDelay(call: string, delay: unknown): never {
   throw new UsageError(
-    `Expected ctx.after(delay, '${timeout}') with a delay in whole µs, 0 or more, got ${delay}; write ms(150), or Math.round(…).`,
+    `Expected ${call} with a delay in whole µs, 0 or more, or a range [min, max] of those, got ${formatValue(delay)}; write ms(150), or Math.round(…).`,
   )
+}
+
+export function isDelay(delay: unknown): delay is Delay {
+  if (typeof delay === 'number') return isTime(delay)
+  if (!Array.isArray(delay) || delay.length !== 2) return false
+  return isTime(delay[0]) && isTime(delay[1]) && roundDelay(delay[0]) <= roundDelay(delay[1])
+}
+
+function isTime(time: Micros): boolean {
+  return Number.isSafeInteger(roundDelay(time)) && time >= 0
+}
+
+// A separate function, to keep `checkTimer` small enough for V8 to inline.
+function throwInvalidTimer(delay: unknown, timeout: unknown, key: unknown): never {
+  if (typeof timeout !== 'string')
+    throw new UsageError(
+      `Expected ctx.after(delay, name) with the name of a handler under timeout, got (${formatValue(delay)}, ${formatValue(timeout)}).`,
+    )
+  if (isRecord(key))
+    throw new UsageError(
+      `Expected ctx.after(delay, '${timeout}', key) with a string as the key, got ${formatValue(key)}.`,
+    )
+  throwInvalidDelay(`ctx.after(delay, '${timeout}')`, delay)
 }
 
 /** @throws UsageError unless the value is a finite number. */

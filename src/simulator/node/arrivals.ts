@@ -13,6 +13,11 @@ export type Arrivals =
   | { readonly type: 'poisson'; readonly rate: number }
   | { readonly type: 'varying'; readonly period: Micros; readonly points: readonly RatePoint[] }
 
+export function isArrivals(value: unknown): value is Arrivals {
+  const type = (value as Arrivals | undefined)?.type
+  return type === 'even' || type === 'poisson' || type === 'varying'
+}
+
 /**
  * The arrival rate per second at a time within the period. Two points at the same time form a step.
  */

@@ -285,7 +285,7 @@ describe('a handler that throws', () => {
     [
       'a time that is none',
       (ctx: { after: (delay: number, timeout: never) => void }) => ctx.after(1.5, 'late' as never),
-      "Expected ctx.after(delay, 'late') with a delay in whole µs, 0 or more, got 1.5",
+      "Expected ctx.after(delay, 'late') with a delay in whole µs, 0 or more, or a range [min, max] of those, got 1.5",
     ],
     [
       'a time-out nobody handles',

@@ -7,7 +7,8 @@
 import { UsageError } from '../../kernel/errors.ts'
 import { type Micros, roundDelay } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
-import type { Arrivals } from '../arrivals.ts'
+import { isDelay, throwInvalidDelay } from '../argument-checks.ts'
+import { type Arrivals, isArrivals } from '../arrivals.ts'
 import type { AnyMessage, Caller, Delay, NodeId, Wait } from '../context.ts'
 import { operationIndexes } from './unstarted-waits.ts'
 
@@ -69,8 +70,7 @@ export interface Received {
 
 function* sleep(ctx: WaitContext, waitId: number, delay: Delay | Arrivals): Wait<void> {
   ctx.startWait(waitId)
-  if (typeof delay === 'number') validateWait(delay, 'ctx.sleep(delay)')
-  else if (Array.isArray(delay)) for (const end of delay) validateWait(end, 'ctx.sleep([min, max])')
+  if (!isDelay(delay) && !isArrivals(delay)) throwInvalidDelay('ctx.sleep(delay)', delay)
   yield { type: 'sleep', delay }
 }
 
@@ -131,7 +131,7 @@ function* fsync(ctx: WaitContext, waitId: number, file: string): Wait<boolean> {
   return (yield { type: 'fsync', file }) as boolean
 }
 
-export function validateWait(time: Micros, where: string): void {
+function validateWait(time: Micros, where: string): void {
   if (!Number.isSafeInteger(roundDelay(time)) || time < 0)
     throw new UsageError(`Expected ${where} in whole µs, 0 or more (write ms(150)), got ${time}.`)
 }

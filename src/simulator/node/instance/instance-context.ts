@@ -4,7 +4,14 @@ import type { Random } from '../../kernel/random.ts'
 import { type Micros, roundDelay } from '../../kernel/time.ts'
 import { createLatencySampler } from '../../network/latency.ts'
 import type { Location } from '../../network/topology.ts'
-import { checkBuggifyLabel, checkDelay, checkOutput, throwNoPeers } from '../argument-checks.ts'
+import {
+  checkBuggifyLabel,
+  checkOutput,
+  checkTimer,
+  isDelay,
+  throwInvalidDelay,
+  throwNoPeers,
+} from '../argument-checks.ts'
 import { type Arrivals, nextArrival } from '../arrivals.ts'
 import { connectionName, disconnected, type RoutedConnect } from '../connection.ts'
 import type {
@@ -22,7 +29,7 @@ import type {
 } from '../context.ts'
 import type { NodeSpec } from '../definition.ts'
 import { operationIndexes } from '../generator/unstarted-waits.ts'
-import { validateWait, WaitContext } from '../generator/waits.ts'
+import { WaitContext } from '../generator/waits.ts'
 import { type NodeEnvironment, type RunningNode, submitWork } from '../node-environment.ts'
 import type { SameKindCheck } from '../parts/part-context.ts'
 import type { Cost, Load, SettledCost } from '../work.ts'
@@ -231,6 +238,7 @@ export class InstanceContext
 
   /** Sets the timer named `timeout`. */
   after(delayOrRange: Delay | Arrivals, timeout: string, key = ''): void {
+    checkTimer(delayOrRange, timeout, key)
     if (typeof delayOrRange === 'object' && 'type' in delayOrRange) {
       this.scheduleArrival(delayOrRange, timeout, key)
       return
@@ -256,7 +264,6 @@ export class InstanceContext
             roundBounds(delayOrRange),
             environment.now,
           )
-    checkDelay(delay, timeout)
     const deadline = instance.localNow + delay
     const at =
       instance.clock === null ? deadline : instance.clock.toTrueTime(deadline, environment.now)
@@ -304,9 +311,9 @@ export class InstanceContext
 
   addNode(node: NodeId | NodeKind<unknown>, delay: Delay = 0): NodeId | null {
     const { instance, environment } = this
-    const drawnDelay =
-      typeof delay === 'number' ? roundDelay(delay) : this.random.int(delay[0], delay[1])
-    validateWait(drawnDelay, 'the delay of ctx.addNode(node, delay)')
+    if (!isDelay(delay)) throwInvalidDelay('ctx.addNode(node, delay)', delay)
+    const bounds = roundBounds(delay)
+    const drawnDelay = typeof bounds === 'number' ? bounds : this.random.int(...bounds)
     const index = environment.addNode(instance, node, drawnDelay)
     instance.generator?.tape?.numbers.push(index)
     return this.allNodes[index] ?? null
@@ -361,7 +368,7 @@ export class InstanceContext
 
   /** Samples a cost that is given as a distribution. */
   private drawCost(cost: Cost): SettledCost {
-    return typeof cost === 'object' && 'type' in cost
+    return typeof cost === 'object' && cost !== null && 'type' in cost
       ? createLatencySampler(cost)(this.random.bits())
       : cost
   }

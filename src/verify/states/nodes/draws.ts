@@ -5,7 +5,13 @@
  *
  * Each draw also records the 32-bit words that make a simulation's stream give the same result.
  */
-import { Random, throwInvalidRange } from '../../../simulator/kernel/random.ts'
+import {
+  checkPick,
+  checkSample,
+  countIntegers,
+  resolveOutOf,
+} from '../../../simulator/kernel/draw-arguments.ts'
+import { Random } from '../../../simulator/kernel/random.ts'
 import { shortJson } from '../../../simulator/trace/short-json.ts'
 
 /** How a run takes one result of a draw, and how a trace names it. */
@@ -90,9 +96,7 @@ export class ChoosingRandom extends Random {
   }
 
   override int(min: number, max: number): number {
-    const count = max - min + 1
-    if (!(count >= 1) || !Number.isSafeInteger(count) || !Number.isSafeInteger(min))
-      throwInvalidRange(min, max)
+    const count = countIntegers(min, max)
     const call = `int(${min}, ${max})`
     const describe = (index: number) => ({
       words: [toWord(index, count)],
@@ -102,7 +106,8 @@ export class ChoosingRandom extends Random {
   }
 
   /** `false` comes first, so that a step's first outcome has no rare event. */
-  override chance(parts: number, outOf = 1_000_000): boolean {
+  override chance(parts: number, givenOutOf?: number): boolean {
+    const outOf = resolveOutOf(parts, givenOutOf)
     const resultOf = (word: number) => ((word >>> 0) / wordCount) * outOf < parts
     const isCertain = resultOf(falseWord) === resultOf(trueWord)
     const words = isCertain ? [falseWord] : [falseWord, trueWord]
@@ -115,8 +120,8 @@ export class ChoosingRandom extends Random {
   }
 
   override pick<T>(items: readonly T[]): T {
+    checkPick(items)
     const { length } = items
-    if (length === 0) return super.pick(items)
     const describe = (index: number) => ({
       words: [toWord(index, length)],
       name: `pick: ${typeof items[index] === 'function' ? `item ${index + 1}` : shortJson(items[index])}`,
@@ -125,15 +130,17 @@ export class ChoosingRandom extends Random {
   }
 
   override shuffle<T>(items: readonly T[]): T[] {
-    return this.arrange('shuffle', items, items.length)
+    return this.arrange('shuffle', [...items], Infinity)
   }
 
   override sample<T>(items: readonly T[], count: number): T[] {
-    return this.arrange('sample', items, items.slice(0, count).length)
+    checkSample(items, count)
+    return this.arrange('sample', [...items], count)
   }
 
-  /** Chooses `length` distinct items in some order. The order of the others is not a choice. */
-  private arrange<T>(method: string, items: readonly T[], length: number): T[] {
+  /** Chooses up to `lengthMax` items in some order. The order of the others is not a choice. */
+  private arrange<T>(method: string, items: readonly T[], lengthMax: number): T[] {
+    const { length } = items.slice(0, lengthMax)
     let count = 1
     for (let taken = 0; taken < length; taken++) count *= items.length - taken
     const select = (order: readonly number[]) => order.slice(0, length).map((at) => items[at]!)

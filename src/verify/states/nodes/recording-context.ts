@@ -1,17 +1,17 @@
 import { clone } from '../../../simulator/data/clone.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { formatCount } from '../../../simulator/kernel/number-format.ts'
-import { type Random, throwInvalidRange } from '../../../simulator/kernel/random.ts'
+import type { Random } from '../../../simulator/kernel/random.ts'
 import { type Micros, roundDelay } from '../../../simulator/kernel/time.ts'
 import type { Location } from '../../../simulator/network/topology.ts'
 import {
   checkBuggifyLabel,
   checkConnect,
-  checkDelay,
   checkEmptyBroadcast,
   checkMeasurement,
   checkMessage,
   checkOutput,
+  checkTimer,
   throwNoPeers,
   throwUnknownNode,
 } from '../../../simulator/node/argument-checks.ts'
@@ -305,6 +305,7 @@ export class RecordingContext implements Context, SameKindCheck, Chooser {
   }
 
   after(delay: Delay | Arrivals, timeout: string, key = ''): void {
+    checkTimer(delay, timeout, key)
     if (typeof delay === 'object' && 'type' in delay)
       throw this.reportUnsupported(
         `arrivals at a rate (${delay.type})`,
@@ -312,8 +313,6 @@ export class RecordingContext implements Context, SameKindCheck, Chooser {
       )
     const [min, max] = typeof delay === 'number' ? [delay, delay] : delay
     const duration: DurationRange = [roundDelay(min), roundDelay(max)]
-    for (const bound of duration) checkDelay(bound, timeout)
-    if (duration[0] > duration[1]) throwInvalidRange(...duration)
     if (typeof delay !== 'number') this.effects.draws.push(createDelayDraw(...duration))
     this.cancel(timeout, key)
     const label = createTimerLabel(timeout, key)

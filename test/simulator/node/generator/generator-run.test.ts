@@ -210,7 +210,7 @@ describe('a generator node', () => {
 
   it.each<[string, Body]>([
     [
-      'ctx.sleep(delay) in whole µs',
+      'ctx.sleep(delay) with a delay in whole µs',
       function* (_, ctx) {
         yield* ctx.sleep(0.5)
       },

@@ -233,7 +233,7 @@ describe('a node that adds and removes others', () => {
       `${threw} the scenario to declare nodes of the kind 'scaler' that can join, as boss calls ctx.addNode(scaler); write nodes: { …, ...cluster(9, later(scaler()), 'w') }.`,
     ])
     expect(thrown((ctx) => ctx.addNode(member, -1))).toEqual([
-      `${threw} the delay of ctx.addNode(node, delay) in whole µs, 0 or more (write ms(150)), got -1.`,
+      `${threw} ctx.addNode(node, delay) with a delay in whole µs, 0 or more, or a range [min, max] of those, got -1; write ms(150), or Math.round(…).`,
     ])
   })
 
