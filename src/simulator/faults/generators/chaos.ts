@@ -74,9 +74,15 @@ export interface ChaosOptions extends Targets, Partial<Budget>, LocationScope {
   readonly include?: readonly OptionalFault[]
   /**
    * Default faults to disable: `crash`, `pause`, `slow`, `partition`, `clog` (links hold messages
-   * back), `degrade` (lossy or slow links).
+   * back), `degrade` (links lose, duplicate, delay, reorder or corrupt messages).
    */
   readonly exclude?: readonly DefaultFault[]
+  /**
+   * Whether `degrade` may deliver a message twice. Turn it off for a protocol that assumes
+   * at-most-once delivery.
+   * @defaultValue true
+   */
+  readonly duplicates?: boolean
   /** The version, or versions, to which `upgrade` upgrades. */
   readonly upgradeTo?: string | readonly string[]
   /**
@@ -98,6 +104,7 @@ const checkOptions = is.options<ChaosOptions>({
   by: checkLocationKind,
   include: is.list(is.oneOf(optionalFaults)),
   exclude: is.list(is.oneOf(defaultFaults)),
+  duplicates: is.boolean(),
   upgradeTo: checkVersions,
 })
 
@@ -114,14 +121,17 @@ const checkOptions = is.options<ChaosOptions>({
 export function chaos(options: ChaosOptions = {}): FaultGenerator {
   checkOptions(options, 'chaos()')
   validateSelection(options)
-  const { include = [], exclude = [] } = options
+  const { include = [], exclude = [], duplicates = true } = options
+  const degradationKinds = defaultDegradations.filter(
+    (kind) => duplicates || kind !== 'duplication',
+  )
   const enabled = defaultFaults.filter((kind) => !exclude.includes(kind))
   const kinds: readonly ChaosFault[] = [...new Set([...enabled, ...include])]
   // A placeholder profile with everything enabled, used only to list the fault kinds.
   const allFaultsProfile: SeedProfile = {
     timing: { every: 1, lastFor: [1, 1] },
     partitions: partitionKinds,
-    degradations: defaultDegradations,
+    degradations: degradationKinds,
     targetNodes: {},
   }
   const applyBudget = createBudgetFilter(options)
@@ -136,7 +146,9 @@ export function chaos(options: ChaosOptions = {}): FaultGenerator {
       const { lastFor, every } = resolveTiming(options, until)
       return { lasts: lastFor, every }
     },
-    canDraw: (fault, context) => isAimedAtTargets(fault, options, context),
+    canDraw: (fault, context) =>
+      isAimedAtTargets(fault, options, context) &&
+      (duplicates || fault.type !== 'degrade' || !fault.change.duplication),
     generate(random, context) {
       const nodes = resolveTargets('chaos', options, context)
       if (nodes.length === 0) return []
@@ -147,7 +159,7 @@ export function chaos(options: ChaosOptions = {}): FaultGenerator {
         ? nodes
         : swarmRandom.sample(nodes, swarmRandom.int(1, nodes.length))
       const shapes = drawSubset(swarmRandom, partitionKinds)
-      const changes = drawSubset(swarmRandom, defaultDegradations)
+      const changes = drawSubset(swarmRandom, degradationKinds)
       const selectedKinds = new Set(drawSubset(swarmRandom, kinds))
       const drawn = kinds.flatMap((kind) => {
         const stream = deriveSubstream(random, kind)
@@ -284,7 +296,16 @@ function clusterInTime(
   })
 }
 
-function validateSelection({ include = [], exclude = [], upgradeTo }: ChaosOptions): void {
+function validateSelection({
+  include = [],
+  exclude = [],
+  upgradeTo,
+  duplicates,
+}: ChaosOptions): void {
+  if (duplicates === false && include.includes('replay'))
+    throw invalid(
+      "Expected chaos({ duplicates: false }) without 'replay', which delivers a message again.",
+    )
   if (defaultFaults.every((kind) => exclude.includes(kind)) && include.length === 0)
     throw invalid('Expected chaos({ exclude }) to leave some kind of fault, got all of them.')
   if (include.includes('upgrade') !== (upgradeTo !== undefined))

@@ -1,4 +1,6 @@
+import { always, lateMessages } from 'lightcone'
 import { describe, expect, it } from 'vitest'
+import 'lightcone/vitest'
 import { filterByBudget } from '../../../../src/simulator/faults/budget.ts'
 import type { TimedFault } from '../../../../src/simulator/faults/fault.ts'
 import { type ChaosOptions, chaos } from '../../../../src/simulator/faults/generators/chaos.ts'
@@ -259,5 +261,56 @@ describe('chaos', () => {
   ])('with %j is refused', (options, message) => {
     expect(() => chaos(options as ChaosOptions)).toThrow(UsageError)
     expect(() => chaos(options as ChaosOptions)).toThrow(message)
+  })
+})
+
+describe('duplicates: false', () => {
+  const listChanges = (options: ChaosOptions) =>
+    schedules(options).flatMap((all) => all.flatMap(({ fault }) => Object.keys(fault.change ?? {})))
+
+  it('leaves out only the duplication of messages', () => {
+    expect(listChanges({})).toContain('duplication')
+    expect(listChanges({ duplicates: false })).not.toContain('duplication')
+    expect(listChanges({ duplicates: false })).toContain('loss')
+  })
+
+  it('tells the shrinker that it cannot draw a duplication', () => {
+    const fault = { type: 'degrade', change: { duplication: 1 }, lasts: 1 }
+    const canDraw = (options: ChaosOptions) => chaos(options).canDraw(fault, { nodes: five, until })
+    expect([canDraw({}), canDraw({ duplicates: false })]).toEqual([true, false])
+  })
+
+  it('is refused beside replayed messages', () => {
+    expect(() => chaos({ duplicates: false, include: ['replay'] })).toThrow(UsageError)
+  })
+
+  it('keeps every search to at-most-once delivery', { tags: 'slow' }, () => {
+    const counter = defineNode('counter', {
+      initial: () => ({ sent: 0, seen: [] }),
+      persistent: ['sent'],
+      boot: (_state, ctx) => ctx.after(ms(50), 'send'),
+      on: {
+        item({ seen }, { id }) {
+          seen.push(id)
+        },
+      },
+      timeout: {
+        send(state, ctx) {
+          ctx.broadcast({ type: 'item', id: `${ctx.self} ${++state.sent}` })
+          ctx.after(ms(50), 'send')
+        },
+      },
+    })
+    const isUnique = ({ seen }) => new Set(seen).size === seen.length
+    const create = (duplicates: boolean) =>
+      scenario({
+        title: 'At most once',
+        nodes: cluster(3, counter()),
+        faults: [chaos({ duplicates }), lateMessages({ duplicates: false })],
+        until: seconds(1),
+        holds: [always('no item twice', counter, (all) => all.every(isUnique))],
+      })
+    expect(create(false)).toUphold({ seeds: 60 })
+    expect(create(true)).not.toUphold({ seeds: 60 })
   })
 })
