@@ -5,6 +5,7 @@ import { serialize } from '../simulator/data/serialize.ts'
 import { emitFailureHint } from '../simulator/kernel/diagnostics.ts'
 import { type MachineCall, type Service, serviceWatcher } from '../simulator/node/service.ts'
 import * as is from '../simulator/options/checks.ts'
+import { warnOfDefaultCommand } from './default-commands.ts'
 import type { StateMachine } from './state-machine.ts'
 
 /** A client's entry in a replicated log. Protocols add their own entry types. */
@@ -112,6 +113,7 @@ function applyCommand(
   index: number,
   entry: Extract<LoggedCommand, { type: 'command' }>,
 ): unknown {
+  warnOfDefaultCommand(machine, entry.command)
   if (serviceWatcher === null) return machine.apply(replica.machine, entry.command)
   const call = describeCall(replica, index, entry)
   return serviceWatcher.callMachine(call, () => machine.apply(replica.machine, entry.command))
