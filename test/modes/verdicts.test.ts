@@ -417,6 +417,8 @@ describe('toBeLinearizable', () => {
     const subject = create('no completed operation')
     const [plan] = await fc.sample(plans(subject), { numRuns: 1, seed: 1 })
     match(simulate(subject, { plan }))()
+    // The test would be undecided at its end if all its histories were empty.
+    match(runOf('nothing wrong'))()
   })
 })
 

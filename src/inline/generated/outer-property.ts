@@ -4,8 +4,7 @@
 
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
-import { findUserFrames } from '../../simulator/kernel/stack-frames.ts'
-import { captureStack } from '../stack-frames.ts'
+import { listPredicateFrames } from '../../testing/caller-file.ts'
 
 const inputsBeforeWarning = 5
 const inputsBeforeError = 20
@@ -24,17 +23,15 @@ const properties = new Map<string, OuterProperty>()
 
 /**
  * Returns the property whose predicate is calling `simulated`, if any, and counts the input.
- * fast-check keeps no record of a running property, except on the stack.
  * @param testName Tells apart the tests that share one call.
  */
 export function enterOuterProperty(
   testName: string | undefined,
   reportName: string,
 ): OuterProperty | undefined {
-  const frames = findUserFrames(captureStack().stack)
-  const depth = frames.findIndex(({ path }) => path.includes('/fast-check/lib/'))
-  if (depth < 0) return undefined
-  const key = [testName, ...frames.slice(0, depth).map(({ text }) => text)].join('\n')
+  const frames = listPredicateFrames()
+  if (frames === null) return undefined
+  const key = [testName, ...frames].join('\n')
   const property = getOrCreate(properties, key, () => new OuterProperty(reportName))
   property.inputCount++
   return property

@@ -7,11 +7,7 @@ import {
   type Model,
 } from '../../simulator/checkers/linearizability/model.ts'
 import { linearizable } from '../../simulator/checkers/linearizable.ts'
-import {
-  type DiagnosticLevels,
-  DiagnosticSet,
-  isCollectingDiagnostics,
-} from '../../simulator/kernel/diagnostics.ts'
+import { type DiagnosticLevels, DiagnosticSet } from '../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
@@ -19,13 +15,14 @@ import { checkDiagnosticLevels } from '../../simulator/simulation/scenario/valid
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import { findScenario } from '../../simulator/simulation/simulation.ts'
 import { explanationChecks } from '../failure-options.ts'
-import { describeEmptyHistory, generatedPlans, HistorySamples } from '../history-samples.ts'
+import { generatedPlans } from '../history-samples.ts'
 import {
   declaresProperty,
   findUnexpectedViolation,
   withOnlyProperty,
 } from '../property-under-test.ts'
 import { reportDiagnostics } from '../report-diagnostics.ts'
+import { checkEmptyHistory } from './empty-histories.ts'
 import { type MatcherResult, toMatcherResult } from './expectation.ts'
 import { isInlineTest, isRun } from './received.ts'
 import { type ExplainedOptions, explainInTest, toUphold } from './uphold.ts'
@@ -72,27 +69,15 @@ export function toBeLinearizable<State, Input, Output>(
       subject: 'history',
       message: `the run ${other ? `violates '${other}'` : 'is undecided'}, which may have cut its history short.`,
     })
-  const isSample =
-    HistorySamples.add(
-      countCheckedOperations(history, model as Model<unknown, Input, Output>) > 0,
-    ) ||
-    // The body of an inline test.
-    isCollectingDiagnostics() ||
-    (isRun(received) && generatedPlans.has(received.plan.conditions))
-  if (!isSample && !history.some(({ outcome }) => outcome === 'ok'))
-    diagnostics.add(
-      describeEmptyHistory(
-        history.length === 0
-          ? 'the history is empty'
-          : `no operation of the ${history.length} in the history completed`,
-      ),
-    )
-  if (verdict === 'linearizable')
-    reportDiagnostics(
-      levels === undefined ? source || {} : { diagnostics: levels },
-      diagnostics.list(),
-      this.currentTestName,
-    )
+  const scope = levels === undefined ? source || {} : { diagnostics: levels }
+  const emptiness = checkEmptyHistory(history, {
+    isChecked: countCheckedOperations(history, model as Model<unknown, Input, Output>) > 0,
+    isGenerated: isRun(received) && generatedPlans.has(received.plan.conditions),
+    test: this.task,
+    scope,
+  })
+  if (emptiness !== null) diagnostics.add(emptiness)
+  if (verdict === 'linearizable') reportDiagnostics(scope, diagnostics.list(), this.currentTestName)
   const isMet = verdict === (this.isNot ? 'not-linearizable' : 'linearizable')
   const text = (): string => {
     if (verdict === 'unknown')
