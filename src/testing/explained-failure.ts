@@ -4,10 +4,9 @@ import { createReplayArgument, tokenLengthMax } from '../corpus/replay-argument.
 import { formatCommand } from '../corpus/shell-command.ts'
 import { encodeTokenWithOriginal } from '../corpus/token-original.ts'
 import { listSections } from '../explore/explain/explanation-text.ts'
-import { addScheduleAndSteps } from '../explore/regression/record-schedule.ts'
 import { createRecordFromExplanation } from '../explore/replay/create-failure-record.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
-import { createRunCache, type RunCache } from '../explore/shrink/run-cache.ts'
+import { createRunCache } from '../explore/shrink/run-cache.ts'
 import { restrictToProperty } from '../explore/shrink/trial-runner.ts'
 import { locateSteps } from '../runner/debugger/step-methods.ts'
 import { formatExplanationHints } from '../runner/reports/budgeted-explanation.ts'
@@ -104,7 +103,7 @@ export function explainFailure(
         ...(saved
           ? [formatReplayCommand([saved.path, saved.scenarioFile ?? []].flat(), file)]
           : isStorable
-            ? formatReplayHints(failing, record, publisher.getCache(property))
+            ? formatReplayHints(failing, record, publisher)
             : []),
       ]
       return colorize(addHiddenValuesNote(report.filter(Boolean).join('\n\n')), palette)
@@ -115,12 +114,12 @@ export function explainFailure(
 function formatReplayHints(
   { scenario, searchOptions, isDeclared, file }: FailingPlan,
   record: FailureRecord,
-  cache: RunCache | undefined,
+  publisher: FailurePublisher,
 ): string[] {
   const { property } = record
   const token = encodeTokenWithOriginal(scenario, record, tokenLengthMax)
   const target = createReplayArgument(token, projectFolder(), () =>
-    addScheduleAndSteps(scenario, record, cache),
+    publisher.addScheduleAndSteps(record),
   )
   const command = file === null ? [target, placeholderFileName] : [target]
   const needsFile = target !== token

@@ -13,7 +13,7 @@ import { version } from '../corpus/version.ts'
 import { CredentialFilter } from '../credentials/credential-filter.ts'
 import type { Explanation } from '../explore/explain/explain.ts'
 import { type Recording, recordRun } from '../explore/recording/recording.ts'
-import { addSchedule, addSteps } from '../explore/regression/record-schedule.ts'
+import { addSchedule, addScheduleAndSteps } from '../explore/regression/record-schedule.ts'
 import {
   type FailureSource,
   type RecordedFailure,
@@ -21,7 +21,7 @@ import {
 } from '../explore/replay/create-failure-record.ts'
 import type { FailureRecord } from '../explore/replay/failure-record.ts'
 import type { RunCache } from '../explore/shrink/run-cache.ts'
-import { restrictToProperty } from '../explore/shrink/trial-runner.ts'
+import { attemptTrial, restrictToProperty } from '../explore/shrink/trial-runner.ts'
 import { type BudgetOptions, explainWithinBudget } from '../runner/reports/budgeted-explanation.ts'
 import { renderReportHtml } from '../runner/reports/report-page.ts'
 import { toViewerExplanation } from '../runner/reports/viewer-explanation.ts'
@@ -29,6 +29,7 @@ import { getErrorMessage } from '../simulator/kernel/errors.ts'
 import type { Plan } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { listLoadedFiles } from './exported-scenarios.ts'
+import { LoopLimit } from './loop-limit.ts'
 import { announceFailure, createProgressPrinter } from './shrinking-progress.ts'
 
 /** A failure's corpus file, and whether it was newly created. */
@@ -76,6 +77,7 @@ function mayWritePage(): boolean {
 
 export class FailurePublisher {
   readonly filter: CredentialFilter
+  readonly loopLimit: LoopLimit
   private readonly cache: RunCache | undefined
   private readonly scenario: Scenario
   private readonly failsAssertion: ((plan: Plan) => boolean) | undefined
@@ -87,12 +89,15 @@ export class FailurePublisher {
     this.scenario = scenario
     this.cache = cache
     this.filter = new CredentialFilter(scenario)
+    this.loopLimit = new LoopLimit(scenario)
   }
 
   /** Repeats the failing run, from which the filter learns. */
   recordFailure(plan: Plan, property: string, source: FailureSource): RecordedFailure {
     const { scenario, cache, filter } = this
-    return filter.collect(() => recordFailure(scenario, plan, property, source, cache))
+    return this.loopLimit.calibrate(() =>
+      filter.collect(() => recordFailure(scenario, plan, property, source, cache)),
+    )
   }
 
   /**
@@ -121,12 +126,23 @@ export class FailurePublisher {
   }
 
   shrink(scenario: Scenario, plan: Plan, property: string, options: BudgetOptions): Explanation {
-    return explainWithinBudget(scenario, plan, property, {
-      ...options,
-      cache: this.getCache(property),
-      filter: this.filter,
-      ...createProgressPrinter(this.filter),
-    })
+    return this.loopLimit.apply(() =>
+      explainWithinBudget(scenario, plan, property, {
+        ...options,
+        cache: this.getCache(property),
+        filter: this.filter,
+        hasTooManyLoops: () => this.loopLimit.isExhausted,
+        ...createProgressPrinter(this.filter),
+      }),
+    )
+  }
+
+  /** Adds what a replay needs to follow changed code. The steps are left out if a handler loops. */
+  addScheduleAndSteps(record: FailureRecord): FailureRecord {
+    const { scenario, loopLimit } = this
+    if (record.failsAssertion || loopLimit.isExhausted) return this.addSchedule(record)
+    const addBoth = () => addScheduleAndSteps(scenario, record, this.getCache(record.property))
+    return attemptTrial(() => loopLimit.apply(addBoth)) ?? this.addSchedule(record)
   }
 
   /** Removes the saved file of a failure that turns out to be none. */
@@ -147,7 +163,7 @@ export class FailurePublisher {
   }
 
   private save(record: FailureRecord): Pick<Publication, 'saved' | 'problems' | 'isStorable'> {
-    const { unshrunk, scenario } = this
+    const { unshrunk } = this
     const reportProblem = (text: string, isStorable: boolean) => {
       // If no file was to be written, the failure may come from one.
       const unsaved = unshrunk ? 'was not saved' : 'has no token'
@@ -156,10 +172,12 @@ export class FailurePublisher {
     }
     const problem = this.findStorageProblem(record)
     if (problem !== null) return reportProblem(problem, false)
-    const complete = () =>
-      record.failsAssertion ? record : addSteps(scenario, this.addSchedule(record))
     try {
-      return { saved: unshrunk?.replace(complete()), problems: [], isStorable: true }
+      return {
+        saved: unshrunk?.replace(this.addScheduleAndSteps(record)),
+        problems: [],
+        isStorable: true,
+      }
     } catch (error) {
       return reportProblem(getErrorMessage(error), true)
     }
@@ -210,7 +228,7 @@ export class FailurePublisher {
   }
 
   /** fast-check may have shrunk the plan to one that violates another property. */
-  getCache(property: string): RunCache | undefined {
+  private getCache(property: string): RunCache | undefined {
     return this.cache?.property === property ? this.cache : undefined
   }
 }

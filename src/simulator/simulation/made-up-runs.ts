@@ -1,6 +1,7 @@
 // Shrinking and explaining make up runs that no seed has, and in which a handler may loop for ever.
-// Only ending its thread stops such a loop. So those runs are numbered, the watchdog reads the number
-// of one that stalls, and the work is repeated in a new thread, which rejects that run.
+// The command line stops such a loop by ending its thread. So those runs are numbered, the watchdog
+// reads the number of one that stalls, and the work is repeated in a new thread, which rejects that
+// run. A test cannot end its thread, and supplies a function that interrupts the loop instead.
 
 import { publishMadeUpRun } from '../kernel/activity.ts'
 import { UsageError } from '../kernel/errors.ts'
@@ -36,9 +37,30 @@ export function countMadeUpRuns(): number {
 /** @throws UsageError if that run is rejected. */
 export function enterMadeUpRun(number: number): void {
   if (endless === null) return
-  if (endless.includes(number))
-    throw new UsageError(
-      'Expected a variation of the failing run to finish, but a handler or a property loops in it.',
-    )
+  if (endless.includes(number)) throw createEndlessRunError()
   publishMadeUpRun(number)
+}
+
+export function createEndlessRunError(): UsageError {
+  return new UsageError(
+    'Expected a variation of the failing run to finish, but a handler or a property loops in it.',
+  )
+}
+
+type LoopInterrupter = <Result>(handleEvents: () => Result) => Result
+
+/** If this is set, each simulation handles its events through it. */
+export let loopInterrupter: LoopInterrupter | null = null
+
+export function withLoopInterrupter<Result>(
+  next: LoopInterrupter | null,
+  body: () => Result,
+): Result {
+  const outer = loopInterrupter
+  loopInterrupter = next
+  try {
+    return body()
+  } finally {
+    loopInterrupter = outer
+  }
 }

@@ -47,7 +47,8 @@ export function announceAssertionFailure(
   const { scenario, options } = context
   const fails = (each: Plan) => findFailure(context, each) !== null
   const publisher = new FailurePublisher(scenario, undefined, fails)
-  publisher.filter.learnFromRun(scenario, simulate(scenario, { plan, record: true }))
+  const run = publisher.loopLimit.calibrate(() => simulate(scenario, { plan, record: true }))
+  publisher.filter.learnFromRun(scenario, run)
   publisher.filter.learn(cause)
   const corpus = typeof options.assert === 'function' ? folder : undefined
   const record = createFailureRecord(context, plan, cause)

@@ -10,6 +10,7 @@ import { createDefaultLimit } from '../../runner/reports/budgeted-explanation.ts
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
+import type { LoopLimit } from '../loop-limit.ts'
 import { interruptProperty } from './compatibility.ts'
 import { type CheckContext, type PlanResults, runPlans } from './plan-runs.ts'
 import { findPlanScenario } from './plans.ts'
@@ -23,13 +24,17 @@ type Search = (
   isCandidate?: (plan: Plan) => boolean,
 ) => PlanResults | null
 
-export function shrinkPlan(context: CheckContext, results: PlanResults): PlanResults {
+export function shrinkPlan(
+  context: CheckContext,
+  results: PlanResults,
+  loopLimit: LoopLimit,
+): PlanResults {
   const { budget } = context.options
   const names = listGeneratedNumbers(results.counterexample![0])
-  if (names.length === 0) return shrinkInputs(createSearch(context, budget), results)
+  if (names.length === 0) return shrinkInputs(createSearch(context, loopLimit, budget), results)
   const halfBudget = budget && budget / 2
-  const smallest = shrinkParameters(createSearch(context, halfBudget), results, names)
-  return shrinkInputs(createSearch(context, halfBudget), smallest)
+  const smallest = shrinkParameters(createSearch(context, loopLimit, halfBudget), results, names)
+  return shrinkInputs(createSearch(context, loopLimit, halfBudget), smallest)
 }
 
 function shrinkInputs(search: Search, results: PlanResults): PlanResults {
@@ -58,7 +63,11 @@ function hasSmallerParameters(plan: Plan, other: Plan, names: string[]): boolean
 }
 
 /** All calls of the result share the budget of real time, or else the default limit on work. */
-function createSearch(context: CheckContext, budget: Micros | undefined): Search {
+function createSearch(
+  context: CheckContext,
+  loopLimit: LoopLimit,
+  budget: Micros | undefined,
+): Search {
   const { scenario } = context
   const start = performance.now()
   const isOver =
@@ -69,8 +78,8 @@ function createSearch(context: CheckContext, budget: Micros | undefined): Search
   return (parameters, isCandidate = () => true) => {
     const results = runPlans(context, parameters, (plan) => {
       if (!isCandidate(plan)) return null
-      if (isOver(events)) interruptProperty()
-      const run = attemptTrial(() => simulate(scenario, { plan }))
+      if (isOver(events) || loopLimit.isExhausted) interruptProperty()
+      const run = attemptTrial(() => loopLimit.apply(() => simulate(scenario, { plan })))
       events = run?.events ?? 1
       return run
     })

@@ -32,6 +32,11 @@ export function runWithTaskQueue(ctx: Context, handler: () => unknown): unknown 
   }
 }
 
+/** Forgets the handlers that were running when a loop in one of them was interrupted. */
+export function discardTaskQueues(): void {
+  innermost = null
+}
+
 /** Records which nested protocol the innermost running handler has passed control to. */
 export function setRunningPart(part: Frame['part']): void {
   innermost!.part = part
