@@ -2,7 +2,7 @@
 // itself, and those that follow from the merged counts.
 
 import { equal } from '../simulator/data/equal.ts'
-import type { Diagnostic } from '../simulator/kernel/diagnostics.ts'
+import { type Diagnostic, getDefaultLevel, withExtent } from '../simulator/kernel/diagnostics.ts'
 import { pluralize } from '../simulator/kernel/number-format.ts'
 import { describeUndeclaredLogs } from '../simulator/node/instance/undeclared-logs.ts'
 import { describeUnusedHandlers, listUnusedHandlers } from '../simulator/node/own-handlers.ts'
@@ -20,7 +20,7 @@ import {
   describeIdleChecks,
   describeIdleFaults,
   describeNotExercised,
-  excuseAbsences,
+  findExtent,
 } from './idle-checks.ts'
 import { describeIgnoredMessages } from './ignored-messages.ts'
 import {
@@ -43,15 +43,24 @@ export function listBatchDiagnostics(
   batch: Batch,
   scope: BatchScope = {},
 ): Diagnostic[] {
+  return [...listCheckDiagnostics(batch), ...listCountDiagnostics(scenario, batch, scope)]
+}
+
+/** Lists the errors that follow from the merged counts, and that no single run can show. */
+export function listGaps(scenario: Scenario, batch: Batch, scope: BatchScope): Diagnostic[] {
+  const found = listCountDiagnostics(scenario, batch, scope)
+  return found.filter((diagnostic) => getDefaultLevel(diagnostic) === 'error')
+}
+
+function listCountDiagnostics(scenario: Scenario, batch: Batch, scope: BatchScope): Diagnostic[] {
   const { coverageGaps } = evaluateBatch(scenario, batch)
   const unusedHandlers = listUnusedHandlers(batch.handlerUses)
-  return [
-    ...listCheckDiagnostics(batch),
+  const found = [
     ...(batch.departures && batch.failed === 0 ? [describeDepartureCount(batch.departures)] : []),
     ...markMisspeltHandlers(
       listScenarioWarnings(scenario, batch, scope.isOfOneProperty),
       scenario,
-      scope.extent === 'sample' ? [] : unusedHandlers,
+      unusedHandlers,
     ),
     ...describeIdleChecks(scenario, batch, scope),
     ...describeIdleFaults(scenario, batch, scope),
@@ -61,6 +70,7 @@ export function listBatchDiagnostics(
     ...(batch.failed + batch.shown.length === 0 ? describeUnusedHandlers(unusedHandlers) : []),
     ...(coverageGaps.length > 0 ? describeCoverageGaps(scenario, batch.perils) : []),
   ]
+  return withExtent(found, findExtent(scenario, batch, scope))
 }
 
 /** Leaves out what never happened, because the seeds that did not run might have shown it. */
@@ -97,7 +107,7 @@ export function listRunDiagnostics(
   isOfOneProperty = false,
 ): Diagnostic[] {
   return [
-    ...excuseAbsences(run.diagnostics ?? []),
+    ...withExtent(run.diagnostics ?? [], 'sample'),
     ...listCopyWarnings(scenario, isOfOneProperty),
     ...describeIgnoredMessages(scenario, run.stats.ignored),
     ...listSkippedDistributions(scenario),

@@ -1,11 +1,11 @@
 // The diagnostics for the properties and faults that had no effect in any run of a campaign.
 
-import { createNotExercised, type Diagnostic } from '../simulator/kernel/diagnostics.ts'
+import type { Extent } from '../simulator/kernel/diagnostic-codes.ts'
+import { createNotExercised, type Diagnostic, withCase } from '../simulator/kernel/diagnostics.ts'
 import { pluralize } from '../simulator/kernel/number-format.ts'
 import { describeIdleNodes, hasOnlyOwnNodes } from '../simulator/node/own-handlers.ts'
 import {
   describeIdleProperties,
-  type Extent,
   type IdleCause,
 } from '../simulator/simulation/properties/idle-properties.ts'
 import {
@@ -39,39 +39,11 @@ export function hasFewSeeds(scenario: Scenario, seedCount: number): boolean {
   return seedCount < (scenario.seeds ?? sufficientSeeds)
 }
 
-/** Keeps the diagnostics that say that a whole campaign has left something untested. */
-export function selectGaps(diagnostics: readonly Diagnostic[]): Diagnostic[] {
-  const cases: readonly Diagnostic['case'][] = [
-    'idle-property',
-    'no-fault',
-    'misspelt-handler',
-    'idle-nodes',
-    'missing-field',
-    'idle-input',
-  ]
-  return diagnostics.filter((diagnostic) => cases.includes(diagnostic.case))
-}
-
-/** The errors that say what never happened in a test's runs. */
-const absenceCases: readonly Diagnostic['case'][] = [
-  'failed-baseline',
-  'failed-starts',
-  'unreached-check',
-  'idle-commands',
-  'missing-value',
-  'unknown-host',
-  'broken-task',
-]
-
-/** Gives those errors the level of their code, for one run or a sample: another run may differ. */
-export function excuseAbsences(diagnostics: readonly Diagnostic[]): Diagnostic[] {
-  return diagnostics.map((diagnostic) => {
-    const { case: narrower, ...general } = diagnostic
-    return absenceCases.includes(narrower) ? general : diagnostic
-  })
-}
-
-function findExtent(scenario: Scenario, { seeds }: Batch, { extent }: CoverageScope): Extent {
+export function findExtent(
+  scenario: Scenario,
+  { seeds }: Batch,
+  { extent }: CoverageScope,
+): Extent {
   if (extent !== undefined && extent !== 'whole') return extent
   return hasFewSeeds(scenario, seeds) || narrowsSwarm(scenario) ? 'part' : 'whole'
 }
@@ -92,13 +64,12 @@ export function describeIdleChecks(
   const unevaluated = scenario.violates
     .map(({ name }) => name)
     .filter((name) => notExercised.includes(name))
-  const extent = findExtent(scenario, batch, scope)
   const hasOtherCheck = scope.hasOtherCheck === true || batch.shown.length > 0
   const where = pluralize(batch.seeds, 'seed')
-  const claimsCheck = extent !== 'sample' && (scenario.holds.length > 0 || scope.hasOtherCheck)
+  const claimsCheck = scenario.holds.length > 0 || scope.hasOtherCheck
   return [
-    ...describeIdleProperties(scenario.holds, { idle, extent, hasOtherCheck, where }),
-    ...describeIdleStates(scenario, batch, extent, hasOtherCheck),
+    ...describeIdleProperties(scenario.holds, { idle, hasOtherCheck, where }),
+    ...describeIdleStates(scenario, batch, hasOtherCheck),
     ...(claimsCheck && areNodesIdle(scenario, batch) ? [describeIdleNodes(where, idleCauses)] : []),
     ...describeNotExercised(batch, unevaluated),
   ]
@@ -133,18 +104,12 @@ export function describeIdleFaults(
     ...describeNotExercised(batch, [...new Set([...names, ...callbacks])]),
     ...describeIdleGenerators(scenario, batch),
   ]
-  const needsFault =
-    findExtent(scenario, batch, scope) === 'whole' &&
-    !scope.mayLackFaults &&
-    // An expected violation shows that the runs suffice.
-    batch.shown.length === 0
+  // An expected violation shows that the runs suffice.
+  const needsFault = !scope.mayLackFaults && batch.shown.length === 0
   if (!needsFault || hasInjectedFault(batch) || hasEffectiveFault(batch.callCoverage))
     return warnings
-  return warnings.map((warning) => ({
-    ...warning,
-    case: 'no-fault',
-    message: `${warning.message}. None of ${pluralize(batch.seeds, 'seed')} injected any fault: a condition may never be true, or the runs may end before a fault is due.`,
-  }))
+  const cause = `None of ${pluralize(batch.seeds, 'seed')} injected any fault: a condition may never be true, or the runs may end before a fault is due.`
+  return warnings.map((warning) => withCase(warning, 'no-fault', `${warning.message}. ${cause}`))
 }
 
 /** @param names Properties, callbacks and kinds of fault, as `evaluateBatch` names them. */

@@ -11,7 +11,6 @@ import { isRecord } from '../simulator/data/kind.ts'
 import { ValueHash } from '../simulator/data/value-hash.ts'
 import { type Diagnostic, withoutDiagnostics } from '../simulator/kernel/diagnostics.ts'
 import { pluralize } from '../simulator/kernel/number-format.ts'
-import type { Extent } from '../simulator/simulation/properties/idle-properties.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
 import { type Run, Simulation } from '../simulator/simulation/simulation.ts'
@@ -143,7 +142,6 @@ function repeatRun(
 export function describeIdleStates(
   { holds }: Scenario,
   { seeds, idleStates = {} }: { readonly seeds: number; readonly idleStates?: IdleStates },
-  extent: Extent,
   hasOtherCheck: boolean,
 ): Diagnostic[] {
   const confirmed = Object.keys(idleStates)
@@ -154,18 +152,17 @@ export function describeIdleStates(
   const hasCheckedNothing =
     !hasOtherCheck &&
     holds.every(({ name }) => confirmed.some(([other, field]) => other === name && field === null))
-  const isError = extent === 'whole' || (extent === 'part' && hasCheckedNothing)
   return confirmed.map(([name, field]) =>
     field === null
       ? {
           code: 'not-exercised',
-          ...(isError && { case: 'idle-property' }),
+          case: hasCheckedNothing ? 'idle-property' : 'partly-idle',
           subject: `${name}/until`,
           message: `the fields that '${name}' reads never changed in ${where}, and each run ended before its first timer was due. Raise until; times are in microseconds, so write ms(5000) or seconds(5) for 5 s.`,
         }
       : {
           code: 'suspicious-code',
-          ...(isError && { case: 'missing-field' }),
+          case: 'missing-field',
           subject: `${name}/${field}`,
           message: `'${name}' reads the field '${field}', which no state had in ${where}. It may be misspelt or renamed. If it is optional, give it a value in initial, such as undefined.`,
         },

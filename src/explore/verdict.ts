@@ -8,6 +8,7 @@ import {
   type Diagnostic,
   isErrorLevel,
   type ReportedDiagnostic,
+  withExtent,
 } from '../simulator/kernel/diagnostics.ts'
 import { hasProperties, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import type { Batch } from './batch.ts'
@@ -15,11 +16,12 @@ import {
   type BatchScope,
   listBatchDiagnostics,
   listCheckDiagnostics,
+  listGaps,
   listPartialBatchDiagnostics,
   listReplayDiagnostics,
 } from './batch-diagnostics.ts'
 import { evaluateBatch } from './batch-verdict.ts'
-import { describeNotExercised, excuseAbsences, selectGaps } from './idle-checks.ts'
+import { describeNotExercised, findExtent } from './idle-checks.ts'
 
 export type Verdict = 'passed' | 'failed' | 'undecided'
 
@@ -80,6 +82,8 @@ export interface CampaignScope extends BatchScope {
   readonly isStrict?: boolean
   /** Whether the scenario is not the user's, who cannot act on a mere warning about it. */
   readonly isShipped?: boolean
+  /** Whether the runs' other diagnostics are reported elsewhere, as by each point of a sweep. */
+  readonly hasOnlyGaps?: boolean
   /** Selects the diagnostics that count, for a test that is one of several over the same code. */
   readonly select?: (diagnostics: readonly Diagnostic[]) => readonly Diagnostic[]
 }
@@ -133,16 +137,15 @@ export function decideCampaign(
   for (const reason of listBatchReasons(scenario, batch, isStopped)) {
     const tolerated = tolerates.find((type) => type === reason.type)
     if (tolerated === undefined) reasons.push(reason)
-    else found.push(...toleratedReasons[tolerated](reason.names, batch))
+    else if (!scope.hasOnlyGaps) found.push(...toleratedReasons[tolerated](reason.names, batch))
   }
   reasons.push(...given)
   if (scope.needsProperty && !hasProperties(scenario))
     reasons.push({ type: 'no-property', names: [] })
   if (scope.isStrict && reasons.length === 0 && isAnythingIdle(scenario, batch))
     reasons.push({ type: 'strict', names: [] })
-  const isSample = scope.isReplay || scope.extent === 'sample'
-  const counted = isSample ? excuseAbsences(select(found)) : select(found)
-  return decide(reasons, applyLevels(counted, scenario.diagnostics))
+  const extent = scope.isReplay ? 'sample' : findExtent(scenario, batch, scope)
+  return decide(reasons, applyLevels(withExtent(select(found), extent), scenario.diagnostics))
 }
 
 /**
@@ -207,15 +210,17 @@ function listFound(
   scope: CampaignScope,
   isStopped: boolean,
 ): readonly Diagnostic[] {
+  // A run that fails or is cut short ends before it has exercised everything.
+  const isCut =
+    batch.failed > 0 || (batch.undecided > 0 && !scope.tolerates?.includes('undecided-runs'))
+  const covered: BatchScope = isCut ? { ...scope, extent: 'sample' } : scope
+  if (scope.hasOnlyGaps) return listGaps(scenario, batch, covered)
   // A systematic run may fail before any seed could exercise anything.
   if (batch.seeds === 0 && batch.failed > 0) return listCheckDiagnostics(batch)
   if (isStopped) return listPartialBatchDiagnostics(scenario, batch)
   if (scope.isReplay) return listReplayDiagnostics(scenario, batch)
-  // A run that fails or is cut short ends before it has exercised everything.
-  const isCut =
-    batch.failed > 0 || (batch.undecided > 0 && !scope.tolerates?.includes('undecided-runs'))
-  const all = listBatchDiagnostics(scenario, batch, isCut ? { ...scope, extent: 'sample' } : scope)
-  return scope.isShipped ? [...listCheckDiagnostics(batch), ...selectGaps(all)] : all
+  if (!scope.isShipped) return listBatchDiagnostics(scenario, batch, covered)
+  return [...listCheckDiagnostics(batch), ...listGaps(scenario, batch, covered)]
 }
 
 function isAnythingIdle(scenario: Scenario, batch: Batch): boolean {

@@ -456,11 +456,8 @@ export class InlineCampaign {
   private requireMeaningfulPass(batch: Batch): void {
     const { scenario, inline, options, runs } = this
     const idle = describeIdleInputs(inline, options, batch, runs)
-    const isOneInput = this.outerProperty !== undefined
-    // Other inputs or shards may make up for these, so a part of a test does not report them itself.
-    const isPart = isOneInput || this.limits.isSharded
-    if (!isPart) for (const diagnostic of idle) this.diagnostics.found.add(diagnostic)
-    const problems = listProblemsOfPass(scenario, batch, isPart ? idle : [], isOneInput)
+    for (const diagnostic of idle) this.diagnostics.found.add(diagnostic)
+    const problems = listProblemsOfPass(scenario, batch, idle, this.outerProperty !== undefined)
     const isViolated = evaluateBatch(scenario, batch).violated.length > 0
     const fatal = isViolated ? problems : (this.outerProperty?.filterProblems(problems) ?? problems)
     if (fatal.length === 0) return

@@ -3,7 +3,7 @@
 import { listOriginals } from '../simulator/checkers/parts/part-properties.ts'
 import type { Property } from '../simulator/checkers/property.ts'
 import type { DiagnosticCode } from '../simulator/kernel/diagnostic-codes.ts'
-import { createNotExercised, type Diagnostic } from '../simulator/kernel/diagnostics.ts'
+import { createNotExercised, type Diagnostic, withExtent } from '../simulator/kernel/diagnostics.ts'
 import { markMisspeltHandlers } from '../simulator/node/unhandled-message.ts'
 import {
   describeIdleProperties,
@@ -87,18 +87,18 @@ export function judgeVacuity(
   for (const { name } of variant.holds)
     if (subjects.includes(`${name}/view`)) idle.set(name, 'empty-view')
     else if (subjects.includes(name)) idle.set(name, 'unexercised')
-  // A search ends once it has shown the expected violations.
-  const extent = isComplete ? 'whole' : 'sample'
   // An ignored message was delivered, and has its own diagnostic.
   const hasIgnoredMessage = emitted.some(({ code }) => code === 'unhandled-message')
-  return [
+  const found = [
     ...joinUnusedHandlers(warnings, isComplete),
-    ...describeIdleProperties(variant.holds, { idle, extent, hasOtherCheck, where: 'the search' }),
-    ...(isComplete && !hasOtherCheck && !hasIgnoredMessage
+    ...describeIdleProperties(variant.holds, { idle, hasOtherCheck, where: 'the search' }),
+    ...(!hasOtherCheck && !hasIgnoredMessage
       ? describeIdleSearch(variant, listSubjects('never-ran'), depth)
       : []),
-    ...markMisspeltHandlers(emitted, variant, isComplete ? listSubjects('never-ran') : []),
+    ...markMisspeltHandlers(emitted, variant, listSubjects('never-ran')),
   ]
+  // A search ends once it has shown the expected violations.
+  return withExtent(found, isComplete ? 'whole' : 'sample')
 }
 
 /** A property that reads parts records its own usage, apart from that of its original. */

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { type Batch, mergeBatches, withoutMetrics } from '../../explore/batch.ts'
-import { hasFewSeeds, selectGaps } from '../../explore/idle-checks.ts'
+import { hasFewSeeds } from '../../explore/idle-checks.ts'
 import { formatRunName } from '../../explore/run-name.ts'
 import {
   combineVerdicts,
@@ -220,7 +220,7 @@ function decideWhole(scenario: Scenario, batches: readonly Batch[]): Decision {
   return decideCampaign(
     scenario,
     { ...batch, perils: [] },
-    { tolerates, extent, select: selectGaps },
+    { tolerates, extent, hasOnlyGaps: true },
   )
 }
 

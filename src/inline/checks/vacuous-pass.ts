@@ -1,5 +1,4 @@
 import type { Batch } from '../../explore/batch.ts'
-import { selectGaps } from '../../explore/idle-checks.ts'
 import { describeReasons, formatSeedCount } from '../../explore/reason-text.ts'
 import { hasEffectiveFault } from '../../explore/systematic/call-coverage.ts'
 import { isBetweenNodes } from '../../explore/systematic/call-sites.ts'
@@ -30,8 +29,8 @@ export function listProblemsOfPass(
   // An error among the diagnostics follows when the test ends, unless this is one input of many.
   const decision = decideTest(scenario, batch, {
     extent: isOneInput ? 'part' : 'sample',
-    diagnostics,
-    select: selectGaps,
+    diagnostics: isOneInput ? diagnostics : [],
+    hasOnlyGaps: true,
   })
   return [
     ...describeReasons(scenario, batch, decision),

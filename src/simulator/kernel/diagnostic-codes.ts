@@ -203,8 +203,21 @@ export const diagnosticCodes = {
 
 export type DiagnosticCode = keyof typeof diagnosticCodes
 
-interface CaseRow extends CodeRow {
+/**
+ * How much of a scenario a test has covered.
+ * - `whole`: all that the scenario asks for.
+ * - `part`: a few seeds, or only some of the faults or parameters.
+ * - `sample`: one named seed, a replay or a shard, which need not exercise anything.
+ */
+export type Extent = 'whole' | 'part' | 'sample'
+
+interface CaseRow {
   readonly code: DiagnosticCode
+  /** The form of the subject, for the manual. */
+  readonly subject?: string
+  /** A case that says what never happened has a level for each extent: other runs may differ. */
+  readonly level: DefaultLevel | Readonly<Record<Extent, DefaultLevel | 'off'>>
+  readonly meaning: string
 }
 
 /**
@@ -220,24 +233,35 @@ export const diagnosticCases = {
   },
   'idle-property': {
     code: 'not-exercised',
-    level: 'error',
+    subject: '<property>',
+    level: { whole: 'error', part: 'error', sample: 'warn' },
     meaning:
-      'A listed property was never exercised, or a history has no completed operation. See [the exceptions](#what-a-pass-must-have-checked).',
+      'No property under `holds` was [exercised](properties.md#coverage), or a property checks the history and no operation completed.',
+  },
+  'partly-idle': {
+    code: 'not-exercised',
+    subject: '<property>',
+    level: { whole: 'error', part: 'warn', sample: 'warn' },
+    meaning: 'A property under `holds` was never exercised, but something else was checked.',
   },
   'idle-nodes': {
     code: 'not-exercised',
-    level: 'error',
-    meaning: 'Your nodes have handlers, but no run or step called any of them.',
+    subject: 'handlers',
+    level: { whole: 'error', part: 'error', sample: 'off' },
+    meaning:
+      'You wrote all the nodes, but none of their handlers ran and no message was delivered, as when clients have no operations or `verify` has `timeouts: 0`.',
   },
   'missing-field': {
     code: 'suspicious-code',
-    level: 'error',
-    meaning: 'A property of states reads a field that no state of any seed has.',
+    subject: '<property>/<field>',
+    level: { whole: 'error', part: 'warn', sample: 'warn' },
+    meaning: 'A predicate on states reads a field that no state of any seed has.',
   },
   'no-fault': {
     code: 'not-exercised',
-    level: 'error',
-    meaning: 'The scenario has faults, but no seed injected any.',
+    subject: '<fault>',
+    level: { whole: 'error', part: 'warn', sample: 'warn' },
+    meaning: 'The scenario has faults, but none was injected, and no expected violation occurred.',
   },
   'unfinished-run': {
     code: 'not-checked',
@@ -247,9 +271,10 @@ export const diagnosticCases = {
   },
   'misspelt-handler': {
     code: 'unhandled-message',
-    level: 'error',
+    subject: '<kind>/<type>',
+    level: { whole: 'error', part: 'error', sample: 'warn' },
     meaning:
-      'A handler of that node never ran, and either has a similar name, or no node handles the type.',
+      'A message was ignored, and a handler of its receiver never ran. Either that has a similar name, or no node handles the type.',
   },
   'unsound-check': {
     code: 'checker-assumption',
@@ -259,25 +284,29 @@ export const diagnosticCases = {
   },
   'failed-baseline': {
     code: 'not-exercised',
-    level: 'error',
+    subject: 'successful-call',
+    level: { whole: 'error', part: 'error', sample: 'warn' },
     meaning:
       'No call succeeded in the run without faults, and no service refused one, as with a status of 4xx.',
   },
   'idle-input': {
     code: 'not-exercised',
-    level: 'error',
+    subject: '<input>',
+    level: { whole: 'error', part: 'error', sample: 'warn' },
     meaning:
       'The faults of an inline test met no call or message, or came after its end, or its `operations` were always empty.',
   },
   'unknown-host': {
     code: 'not-exercised',
-    level: 'error',
+    subject: 'host/<name>',
+    level: { whole: 'error', part: 'error', sample: 'warn' },
     meaning:
       'A node of an inline test called a host name that no node has, and no run called one of its servers.',
   },
   'broken-task': {
     code: 'hidden-failure',
-    level: 'error',
+    subject: 'task',
+    level: { whole: 'error', part: 'error', sample: 'warn' },
     meaning:
       "A task of `handle.run` never succeeded, and a `catch` hid a `TypeError` or `ReferenceError` of the test's own code.",
   },
@@ -289,22 +318,26 @@ export const diagnosticCases = {
   },
   'failed-starts': {
     code: 'failing-program',
-    level: 'error',
-    meaning: 'The test is more than one named seed, a replay or a shard.',
+    subject: '<node>',
+    level: { whole: 'error', part: 'error', sample: 'warn' },
+    meaning: 'A program with `restartAfter` failed after each of its starts.',
   },
   'unreached-check': {
     code: 'not-checked',
-    level: 'error',
+    subject: 'assertion-1',
+    level: { whole: 'error', part: 'error', sample: 'warn' },
     meaning: 'No run of an inline test reached any of its checks.',
   },
   'idle-commands': {
     code: 'never-ran',
-    level: 'error',
+    subject: 'commands',
+    level: { whole: 'error', part: 'error', sample: 'note' },
     meaning: 'No command of `fc.commands` ran.',
   },
   'missing-value': {
     code: 'suspicious-code',
-    level: 'error',
+    subject: '<node>/value',
+    level: { whole: 'error', part: 'error', sample: 'warn' },
     meaning: 'An inline test reads the `value` of a node that has none in any run.',
   },
   'empty-check': {

@@ -8,6 +8,7 @@ import {
   type DiagnosticCode,
   diagnosticCases,
   diagnosticCodes,
+  type Extent,
 } from './diagnostic-codes.ts'
 
 export interface Diagnostic {
@@ -18,6 +19,10 @@ export interface Diagnostic {
   readonly message: string
   /** @internal The narrower case of the code, if that has its own default level. */
   readonly case?: DiagnosticCase
+  /** @internal How much the test has covered, which selects the case's level. By default, all. */
+  readonly extent?: Extent
+  /** @internal Replaces the message if the case is no error at this extent. */
+  readonly brief?: string
 }
 
 export type DiagnosticLevel = 'off' | 'warn' | 'error'
@@ -93,7 +98,7 @@ export class DiagnosticSet {
   }
 }
 
-const severities = { note: 0, warn: 1, error: 2 } as const
+const severities = { off: -1, note: 0, warn: 1, error: 2 } as const
 
 /** The more severe one is kept. The message only makes the choice independent of the order. */
 function takesPrecedence(a: Diagnostic, b: Diagnostic): boolean {
@@ -101,9 +106,20 @@ function takesPrecedence(a: Diagnostic, b: Diagnostic): boolean {
   return difference === 0 ? a.message < b.message : difference > 0
 }
 
-function getDefaultLevel(diagnostic: Diagnostic): DefaultLevel {
-  return (diagnostic.case ? diagnosticCases[diagnostic.case] : diagnosticCodes[diagnostic.code])
-    .level
+export function getDefaultLevel(diagnostic: Diagnostic): DefaultLevel | 'off' {
+  const { code, case: name, extent = 'whole' } = diagnostic
+  const { level } = name ? diagnosticCases[name] : diagnosticCodes[code]
+  return typeof level === 'string' ? level : level[extent]
+}
+
+/** Records the extent in each diagnostic that has none yet. */
+export function withExtent(diagnostics: readonly Diagnostic[], extent: Extent): Diagnostic[] {
+  return diagnostics.map((diagnostic) => ({ extent, ...diagnostic }))
+}
+
+/** Narrows a warning to a case, whose message gives the cause of an error. */
+export function withCase(warning: Diagnostic, name: DiagnosticCase, message: string): Diagnostic {
+  return { ...warning, case: name, message, brief: warning.message }
 }
 
 export function mergeDiagnostics(diagnostics: readonly Diagnostic[]): Diagnostic[] {
@@ -119,7 +135,8 @@ export function applyLevels(
 ): ReportedDiagnostic[] {
   return mergeDiagnostics(diagnostics).flatMap((diagnostic) => {
     const level = selectLevel(diagnostic, levels)
-    const { code, subject, message } = diagnostic
+    const { code, subject, brief = diagnostic.message } = diagnostic
+    const message = getDefaultLevel(diagnostic) === 'error' ? diagnostic.message : brief
     return level === 'off' ? [] : [{ code, subject, message, level }]
   })
 }
@@ -129,6 +146,7 @@ function selectLevel(
   levels: DiagnosticLevels = {},
 ): ReportedDiagnostic['level'] | 'off' {
   const byDefault = getDefaultLevel(diagnostic)
+  if (byDefault === 'off') return 'off'
   if (typeof levels === 'string') return byDefault === 'note' && levels !== 'off' ? 'note' : levels
   return levels[getDiagnosticKey(diagnostic)] ?? levels[diagnostic.code] ?? byDefault
 }

@@ -1,4 +1,4 @@
-import { type Diagnostic, emitDiagnostic } from '../kernel/diagnostics.ts'
+import { type Diagnostic, emitDiagnostic, withCase } from '../kernel/diagnostics.ts'
 import { findNearest } from '../kernel/nearest.ts'
 import type { NodeDefinition, NodeSpec } from './definition.ts'
 
@@ -52,7 +52,7 @@ export function markMisspeltHandlers(
     const suspect = findNearest(type, unused) ?? (isUnknown ? unused[0] : undefined)
     if (suspect === undefined) return diagnostic
     const evidence = `Its handler for '${suspect}' never ran, and so was not tested.`
-    return { ...diagnostic, case: 'misspelt-handler', message: `${message} ${evidence}` }
+    return withCase(diagnostic, 'misspelt-handler', `${message} ${evidence}`)
   })
 }
 

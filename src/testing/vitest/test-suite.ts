@@ -2,12 +2,11 @@ import { describe, expect, it } from 'vitest'
 import { type Batch, mergeBatches } from '../../explore/batch.ts'
 import { listSeeds } from '../../explore/campaign.ts'
 import { countContestedRuns, getBudgetShares } from '../../explore/contested-run-budget.ts'
-import { selectGaps } from '../../explore/idle-checks.ts'
 import { describeOmittedSearches, selectSearches } from '../../explore/search-selection.ts'
 import { decideCampaign } from '../../explore/verdict.ts'
 import { runQuietly } from '../../runner/campaign/quiet-runs.ts'
+import type { Extent } from '../../simulator/kernel/diagnostic-codes.ts'
 import * as is from '../../simulator/options/checks.ts'
-import type { Extent } from '../../simulator/simulation/properties/idle-properties.ts'
 import { contestedParameters } from '../../simulator/simulation/scenario/contested-runs.ts'
 import { hasExternalNodes } from '../../simulator/simulation/scenario/event-cost.ts'
 import { pinParameters } from '../../simulator/simulation/scenario/parameters.ts'
@@ -126,7 +125,7 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
     passedProfiles.set(profile, check(scenario, Math.ceil(share * seeds), 'part'))
     if (passedProfiles.size < new Set(profiles).size) return
     const batch = mergeBatches(...passedProfiles.values())
-    const decision = decideCampaign(withoutGoals, batch, { select: selectGaps })
+    const decision = decideCampaign(withoutGoals, batch, { hasOnlyGaps: true })
     const error = reportDecision(decision, [
       'All fault profiles together leave the suite undecided.',
     ])

@@ -1,10 +1,9 @@
-// Decides which of the properties that checked nothing keep a test from passing. Campaigns and the
-// model checker share these rules.
+// Describes the properties that checked nothing, for campaigns and the model checker.
 
 import { listOriginals } from '../../checkers/parts/part-properties.ts'
 import type { Property } from '../../checkers/property.ts'
 import { areShippedTogether } from '../../checkers/shipped-list.ts'
-import { createNotExercised, type Diagnostic } from '../../kernel/diagnostics.ts'
+import { createNotExercised, type Diagnostic, withCase } from '../../kernel/diagnostics.ts'
 import { describeIdleCallback, formatCallbackKey } from '../recording/callback-uses.ts'
 
 /**
@@ -15,18 +14,9 @@ import { describeIdleCallback, formatCallbackKey } from '../recording/callback-u
  */
 export type IdleCause = 'unexercised' | 'no-operation' | 'empty-view'
 
-/**
- * How much of a scenario a test has covered.
- * - `whole`: all that the scenario asks for, so each property must have been exercised.
- * - `part`: a few seeds, or only some of the faults or parameters. Something must have been checked.
- * - `sample`: one named seed, a replay or a shard, which need not exercise anything.
- */
-export type Extent = 'whole' | 'part' | 'sample'
-
 interface Usage {
   /** By the name of each property that checked nothing. */
   readonly idle: ReadonlyMap<string, IdleCause>
-  readonly extent: Extent
   /** Whether the test has checked something besides `holds`, such as an expected violation. */
   readonly hasOtherCheck: boolean
   /** Names the runs, as in `100 seeds`. */
@@ -36,16 +26,10 @@ interface Usage {
 /** Returns a diagnostic for each idle property of `holds`. */
 export function describeIdleProperties(
   holds: readonly Property[],
-  { idle, extent, hasOtherCheck, where }: Usage,
+  { idle, hasOtherCheck, where }: Usage,
 ): Diagnostic[] {
   const exercised = holds.filter(({ name }) => !idle.has(name))
-  const isRequired = (property: Property, cause: IdleCause) => {
-    if (extent === 'sample') return false
-    if (exercised.length === 0 && !hasOtherCheck) return true
-    if (exercised.some((other) => haveOneList(property, other))) return false
-    // More seeds do not help clients that complete nothing.
-    return extent === 'whole' || cause === 'no-operation'
-  }
+  const hasCheckedNothing = exercised.length === 0 && !hasOtherCheck
   return holds.flatMap((property) => {
     const { name } = property
     const cause = idle.get(name)
@@ -54,9 +38,11 @@ export function describeIdleProperties(
       cause === 'empty-view'
         ? describeIdleCallback(formatCallbackKey('view', name))
         : createNotExercised(name, `'${name}'`)
-    if (!isRequired(property, cause)) return warning
+    if (exercised.some((other) => haveOneList(property, other))) return warning
     const message = `'${name}' was never exercised in ${where}, so it held only vacuously. ${describeCause(property, cause)}`
-    return { ...warning, case: 'idle-property', message }
+    // More seeds do not help clients that complete nothing.
+    const isUnchecked = hasCheckedNothing || cause === 'no-operation'
+    return withCase(warning, isUnchecked ? 'idle-property' : 'partly-idle', message)
   })
 }
 
