@@ -17,9 +17,11 @@ import { describeCoverageGaps } from './coverage-gaps.ts'
 import { describeDepartureCount } from './departures/departure-count.ts'
 import {
   type CoverageScope,
+  describeEmptyWorkload,
   describeIdleChecks,
   describeIdleFaults,
   describeNotExercised,
+  describeUnexposedStates,
   findExtent,
 } from './idle-checks.ts'
 import { describeIgnoredMessages } from './ignored-messages.ts'
@@ -64,7 +66,8 @@ function listCountDiagnostics(scenario: Scenario, batch: Batch, scope: BatchScop
     ),
     ...describeIdleChecks(scenario, batch, scope),
     ...describeIdleFaults(scenario, batch, scope),
-    ...describeNotExercised(batch, listIdleCallbacks(batch, ['state'])),
+    ...describeEmptyWorkload(batch),
+    ...describeUnexposedStates(scenario, batch),
     ...describeIdenticalRuns(scenario, batch),
     // A run ends at its violation.
     ...(batch.failed + batch.shown.length === 0 ? describeUnusedHandlers(unusedHandlers) : []),

@@ -19,7 +19,11 @@ import { identifyFailure } from '../simulator/simulation/properties/failure-iden
 import { addOperationLatency } from '../simulator/simulation/recording/operation-latency.ts'
 import type { IgnoredMessages } from '../simulator/simulation/recording/statistics.ts'
 import { listProperties } from '../simulator/simulation/scenario/parameters.ts'
-import { getFaultContext, type Plan } from '../simulator/simulation/scenario/plan.ts'
+import {
+  getFaultContext,
+  hasEmptyWorkload,
+  type Plan,
+} from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { isExpectedIn } from '../simulator/simulation/scenario/swarm.ts'
 import { checkScenarioCopy } from '../simulator/simulation/scenario/validate-scenario.ts'
@@ -102,6 +106,8 @@ export interface Batch extends Tally {
   readonly exhaustedSearches?: Readonly<Partial<Record<SearchKind, number>>>
   /** @internal The seeds in which a history was checked, but no operation had completed. */
   readonly seedsWithoutOperations?: number
+  /** @internal The seeds whose plan has lists of operations, all of them empty. */
+  readonly seedsWithEmptyWorkload?: number
   /** @internal The seeds in which no message was delivered. */
   readonly seedsWithoutDeliveries?: number
   /** @internal */
@@ -212,6 +218,7 @@ export function batchFromRun(scenario: Scenario, { plan, ...run }: Run, storesPl
     hash: hash.digest(),
     commonHash: run.hash,
     ...(lacksOperations && { seedsWithoutOperations: 1 }),
+    ...(hasEmptyWorkload(plan) && { seedsWithEmptyWorkload: 1 }),
     ...(!hasDelivery && { seedsWithoutDeliveries: 1 }),
     ...(run.logCandidates && { logCandidates: mergeLogCandidates(run.logCandidates) }),
     faults: run.stats.faults,
@@ -285,6 +292,7 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
   const logCandidates = batches.flatMap((batch) => batch.logCandidates ?? [])
   const commonHash = findCommonHash(batches)
   const seedsWithoutOperations = sumBy(batches, (batch) => batch.seedsWithoutOperations ?? 0)
+  const seedsWithEmptyWorkload = sumBy(batches, (batch) => batch.seedsWithEmptyWorkload ?? 0)
   const seedsWithoutDeliveries = sumBy(batches, (batch) => batch.seedsWithoutDeliveries ?? 0)
   const idleStates = batches.map((batch) => batch.idleStates).filter((it) => it !== undefined)
   return {
@@ -294,6 +302,7 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
     ...(ignored.length > 0 && { ignoredViolations: mergeRecords(ignored, sum) }),
     ...(exhausted.length > 0 && { exhaustedSearches: mergeRecords<number>(exhausted, sum) }),
     ...(seedsWithoutOperations > 0 && { seedsWithoutOperations }),
+    ...(seedsWithEmptyWorkload > 0 && { seedsWithEmptyWorkload }),
     ...(seedsWithoutDeliveries > 0 && { seedsWithoutDeliveries }),
     ...(idleStates.length > 0 && { idleStates: mergeRecords<number>(idleStates, sum) }),
     ...(callCoverage && { callCoverage }),

@@ -1,7 +1,12 @@
 // The diagnostics for the properties and faults that had no effect in any run of a campaign.
 
 import type { Extent } from '../simulator/kernel/diagnostic-codes.ts'
-import { createNotExercised, type Diagnostic, withCase } from '../simulator/kernel/diagnostics.ts'
+import {
+  createIdleInput,
+  createNotExercised,
+  type Diagnostic,
+  withCase,
+} from '../simulator/kernel/diagnostics.ts'
 import { pluralize } from '../simulator/kernel/number-format.ts'
 import { describeIdleNodes, hasOnlyOwnNodes } from '../simulator/node/own-handlers.ts'
 import {
@@ -11,6 +16,7 @@ import {
 import {
   describeIdleCallback,
   formatCallbackKey,
+  getCallbackKind,
 } from '../simulator/simulation/recording/callback-uses.ts'
 import { narrowsSwarm } from '../simulator/simulation/scenario/parameters.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
@@ -88,6 +94,31 @@ function areNodesIdle(scenario: Scenario, batch: Batch): boolean {
     batch.shown.length === 0 &&
     hasOnlyOwnNodes(scenario)
   )
+}
+
+/** One seed may well draw no operation, and an expected violation shows that the runs suffice. */
+export function describeEmptyWorkload(batch: Batch): Diagnostic[] {
+  const { seeds, seedsWithEmptyWorkload, shown } = batch
+  if (seeds < 2 || seedsWithEmptyWorkload !== seeds || shown.length > 0) return []
+  const message = `operations gave an empty list in all ${seeds} seeds, so no client had work. Correct its function or arbitrary, or give check the option plan: plans(scenario, { operations }).`
+  return [createIdleInput('operations', message)]
+}
+
+/** A state that is never exposed is only a warning if all that is checked has seen another. */
+export function describeUnexposedStates(
+  { holds }: Scenario,
+  { callbackUses: uses = {} }: Batch,
+): Diagnostic[] {
+  const keys = Object.keys(uses).filter((key) => getCallbackKind(key) === 'state')
+  const watched = holds.map(({ kinds }) => kinds.map((kind) => formatCallbackKey('state', kind)))
+  const unexposed = [keys, ...watched].filter((group) => !group.some((key) => uses[key])).flat()
+  return keys
+    .filter((key) => !uses[key])
+    .map((key) => {
+      const warning = describeIdleCallback(key)
+      const message = `${warning.message}, so only its initial value could be checked. Call expose() in the program, or remove its option state.`
+      return unexposed.includes(key) ? withCase(warning, 'idle-input', message) : warning
+    })
 }
 
 /** An idle kind of fault or condition is only a warning if another fault was injected. */

@@ -1,4 +1,3 @@
-import { faultLabel } from '../simulator/faults/label.ts'
 import {
   applyLevels,
   type Diagnostic,
@@ -22,7 +21,7 @@ import { deadlock } from './states/checked-model.ts'
 import { observesBacklogs } from './states/nodes/model-connections.ts'
 import type { Reductions } from './states/transition-system.ts'
 import { type ExhaustedBound, hasUnexpectedViolation } from './termination.ts'
-import { judgeVacuity } from './warnings.ts'
+import { judgeVacuity, listFaultKinds } from './warnings.ts'
 
 /**
  * The result of model checking a scenario, whose properties are listed in `holds` (must hold),
@@ -168,6 +167,7 @@ export function createVerification(
       ...judgeVacuity(scenario, outcome.vacuityWarnings, emitted, {
         isComplete,
         depth: progress.depth,
+        seed,
         hasOtherCheck: violations.length > 0 || scenario.verify?.mayEnd !== undefined,
       }),
       ...listUnexplored(scenario, isComplete || violated.has(noCrash.name)),
@@ -237,10 +237,7 @@ function omitsPauses({ verify, holds, violates, faults }: Scenario): boolean {
   if (!(verify!.clock || verify!.synchronous || observesBacklogs(verify!, [...holds, ...violates])))
     return false
   // A trigger or a script may choose any fault.
-  const kinds = faults.map((source) =>
-    'kinds' in source ? source.kinds : 'fault' in source ? faultLabel(source.fault) : 'pause',
-  )
-  return /pause|slow/.test(kinds.join())
+  return listFaultKinds(faults).some((kind) => kind === null || /pause|slow/.test(kind))
 }
 
 /** Whether a result claims that some kind of state does not exist. */

@@ -9,7 +9,7 @@ const unsaved = { corpus: false } as const
 describe('operations', () => {
   it('must not be empty in every run', { tags: 'slow' }, () =>
     expect(simulated({ ...unsaved, seeds: 2, operations: () => [] }, () => {})).rejects.toThrow(
-      /empty list in all 2 seeds/,
+      /empty list in all 2 seeds.*not-exercised:operations/,
     ),
   )
 

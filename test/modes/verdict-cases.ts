@@ -70,6 +70,8 @@ export function createCase(library, name, diagnostics?) {
     () => null,
   )
   const never = { when: () => false, fault: crash('counter', { lasts: ms(1) }) }
+  const createClient = (operations) =>
+    defineNode('client', { initial: () => ({}), operations: () => operations })
   const changes = {
     'no property': { holds: [] },
     'a violation': { holds: [atMost(1)] },
@@ -118,6 +120,12 @@ export function createCase(library, name, diagnostics?) {
     },
     'a predicate that probes for fields': {
       holds: [always('short', counter, (all) => JSON.stringify(all).length < 99)],
+    },
+    'clients without operations': {
+      nodes: { counter: counter(), echo: echo(), client: createClient([])() },
+    },
+    'one client without operations': {
+      nodes: { counter: counter(), echo: echo(), a: createClient([])(), b: createClient([1])() },
     },
     'no injected fault': { faults: [never] },
     'an idle fault beside another': {

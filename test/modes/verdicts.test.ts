@@ -84,6 +84,8 @@ const rows: readonly Row[] = [
   { name: 'a predicate that probes for fields', verdicts: always('passed') },
   { name: 'a misspelt handler', verdicts: unlessNamed, key: 'unhandled-message:counter/pong' },
   { name: 'a primitive memory', verdicts: always('undecided'), key: 'suspicious-code' },
+  { name: 'clients without operations', verdicts: unlessNamed, key: 'not-exercised:operations' },
+  { name: 'one client without operations', verdicts: always('passed') },
   {
     name: 'no injected fault',
     verdicts: withEnoughSeeds,

@@ -28,6 +28,7 @@ import { type ProgramOptions, program, signal } from '../../src/entries/host.ts'
 import * as probe from '../../src/entries/probe.ts'
 import { batchFromRun } from '../../src/explore/batch.ts'
 import { listIdleCallbacks } from '../../src/explore/batch-verdict.ts'
+import { decideCampaign } from '../../src/explore/verdict.ts'
 import { findImportedFiles } from '../../src/runner/loader/imported-files.ts'
 import { listKeys } from '../simulator/kernel/emitted-diagnostics.ts'
 import '../../src/testing/vitest.ts'
@@ -377,6 +378,22 @@ describe('the last reports of a process', () => {
       seen.add(simulation.states.n1.n)
     }
     expect(seen.size).toBe(2)
+  })
+
+  it('leave a test undecided if all of them, or all that a property watches, are never exposed', () => {
+    const create = (kind, code) =>
+      inlineProgram(`${code}; setInterval(() => {}, 9)`, { kind, state: { n: 0 } })
+    const [silent, exposing] = [create('silent', ''), create('exposing', 'probe.expose({ n: 1 })')]
+    const decide = (nodes, ...watched) => {
+      const holds = watched.map((kind) => always('small', kind, ([{ n }]) => n < 2))
+      const subject = scenario({ title: 'Idle', until: ms(50), nodes, holds })
+      const batch = batchFromRun(subject, simulate(subject, { seed: 1 }))
+      const { diagnostics } = decideCampaign(subject, batch)
+      return diagnostics.map(({ subject, level }) => `${subject} ${level}`)
+    }
+    expect(decide({ silent })).toEqual(['silent/state error'])
+    expect(decide({ silent, exposing }, silent)).toEqual(['silent/state error'])
+    expect(decide({ silent, exposing }, exposing)).toEqual(['silent/state warn'])
   })
 
   it('are reported as idle unless a version exposes them or the program never starts', () => {

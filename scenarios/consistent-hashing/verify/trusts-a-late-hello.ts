@@ -31,6 +31,7 @@ export default scenario({
   // The model checker does not wipe disks, so it starts where the faults above lead: incarnation 3
   // of n2 is being rebuilt, and the `hello` of incarnation 2 has just arrived.
   verify: {
+    crashes: 0,
     timeouts: 0,
     initial: [
       {

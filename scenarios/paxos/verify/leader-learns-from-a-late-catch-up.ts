@@ -54,6 +54,7 @@ export default scenario({
   holds: [multiPaxosStateMachineSafety],
   violates: [leaderLearnsOnlyOwnProposals],
   verify: {
+    crashes: 0,
     network: 'unordered',
     timeouts: { n1: 3, n2: 1, n3: 0, writer: 2 },
     // n3 completes every quorum. Messages that are not named here stay in flight.

@@ -24,6 +24,7 @@ export default scenario({
   holds: [...raftSafety],
   violates: [confirmedRoundsWereSent],
   verify: {
+    crashes: 0,
     network: 'unordered',
     timeouts: { n1: 3, n2: 1, n3: 0 },
     // n2 only campaigns, to depose n1.

@@ -36,5 +36,5 @@ export default scenario({
   until: seconds(6),
   holds: [electionSafety],
   violates: [leaderCompleteness],
-  verify: { network: 'ordered', timeouts: { n1: 1, n2: 1, client: 1 } },
+  verify: { network: 'ordered', crashes: 0, timeouts: { n1: 1, n2: 1, client: 1 } },
 })

@@ -13,6 +13,7 @@ export default scenario({
   holds: raftSafety,
   reaches: [sometimes('an election is won'), sometimes('a pre-vote is refused')],
   verify: {
+    crashes: 0,
     network: 'ordered',
     clock: { tick: ms(100), until: ms(300) },
     timeouts: { n1: 2, n2: 1, n3: 0 },

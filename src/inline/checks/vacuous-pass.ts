@@ -5,6 +5,7 @@ import { isBetweenNodes } from '../../explore/systematic/call-sites.ts'
 import { type CampaignScope, type Decision, decideCampaign } from '../../explore/verdict.ts'
 import { failsCalls } from '../../simulator/faults/service-faults.ts'
 import {
+  createIdleInput,
   type Diagnostic,
   formatDiagnostic,
   isErrorLevel,
@@ -39,7 +40,7 @@ export function listProblemsOfPass(
 }
 
 /**
- * Describes the faults and operations that had no effect in any run.
+ * Describes the faults that had no effect in any run.
  * @param runs Those of the seeds.
  */
 export function describeIdleInputs(
@@ -51,7 +52,7 @@ export function describeIdleInputs(
   const { scenario } = inline
   const found: Diagnostic[] = []
   const add = (subject: string, ...lines: string[]) =>
-    found.push({ code: 'not-exercised', case: 'idle-input', subject, message: lines.join('\n') })
+    found.push(createIdleInput(subject, lines.join('\n')))
   const idleDelays = inline.getObservations().idleFaults.describe(runs.length)
   if (idleDelays.length > 0) add('delayMessages', ...idleDelays)
   const hasTimedFaults = runs.some(({ plan }) =>
@@ -80,12 +81,6 @@ export function describeIdleInputs(
     add(
       'faults',
       `The test finished before its first fault in all ${formatSeedCount(runs.length)}. Make faults more frequent, set healAt near the test's duration, or make the test longer.`,
-    )
-  const hasOperations = ({ plan }: Run) => Object.values(plan.operations).flat().length > 0
-  if (options.operations !== undefined && runs.length > 1 && !runs.some(hasOperations))
-    add(
-      'operations',
-      `The option operations returned an empty list in all ${formatSeedCount(runs.length)}.`,
     )
   return found
 }

@@ -29,3 +29,8 @@ export function* listEarlierSpellings(code: string): Generator<string> {
     }
   }
 }
+
+/** Returns minified code with and without the bound `crashes: 0`, which changes no search. */
+export function listWithoutZeroCrashes(code: string): Set<string> {
+  return new Set([code, code.replace(/,crashes:0(?=[,}])|(?<=\{)crashes:0(?:,|(?=\}))/g, '')])
+}

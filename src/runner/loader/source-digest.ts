@@ -8,7 +8,7 @@ import { fixParameters } from '../../simulator/simulation/scenario/parameters.ts
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { bundleUserCode } from './bundle.ts'
 import { createCompilerPlugin } from './bundler-plugin.ts'
-import { listEarlierSpellings } from './earlier-spellings.ts'
+import { listEarlierSpellings, listWithoutZeroCrashes } from './earlier-spellings.ts'
 import { ModuleLoader } from './module-loader.ts'
 import type { ScenarioFile } from './scenario-files.ts'
 import { loadScenario } from './scenario-loader.ts'
@@ -53,12 +53,13 @@ export async function sourceDigest(file: ScenarioFile): Promise<string> {
 /**
  * Whether a stored checkpoint's digest is that of this scenario in an earlier form. Checkpoints of
  * 0.1.0 hashed a bundle that the bundler had compiled. Those up to 0.10.0 may have hashed a name
- * that the scenario has had to replace since.
+ * that the scenario has had to replace since, and those up to 0.11.0 may lack `crashes: 0`.
  */
 export async function isEarlierDigest(file: ScenarioFile, digest: string): Promise<boolean> {
   for (const usesCompiler of [true, false])
-    for (const code of listEarlierSpellings(await bundle(file, usesCompiler)))
-      if (createHash('sha256').update(code).digest('hex') === digest) return true
+    for (const bounded of listWithoutZeroCrashes(await bundle(file, usesCompiler)))
+      for (const code of listEarlierSpellings(bounded))
+        if (createHash('sha256').update(code).digest('hex') === digest) return true
   return false
 }
 

@@ -294,7 +294,7 @@ export const diagnosticCases = {
     subject: '<input>',
     level: { whole: 'error', part: 'error', sample: 'warn' },
     meaning:
-      'The faults of an inline test met no call or message, or came after its end, or its `operations` were always empty.',
+      'Something that the test declares was never tried: its `operations` were always empty, no program exposed its `state`, `verify` has no bound for the crashes under `faults`, or the faults of an inline test met no call or message.',
   },
   'unknown-host': {
     code: 'not-exercised',

@@ -199,6 +199,12 @@ export function createPlanWithout(
   return { seed: label, ...drawn, faults, conditions, operations }
 }
 
+/** Whether some node takes operations, but the plan gives none to any. */
+export function hasEmptyWorkload({ operations }: Plan): boolean {
+  const lists = Object.values(operations)
+  return lists.length > 0 && lists.every(({ length }) => length === 0)
+}
+
 /** Whether a source decides during the run when to inject its faults. */
 function isConditional(source: FaultSource): boolean {
   return 'when' in source || 'trigger' in source

@@ -46,7 +46,8 @@ export interface VerifyBounds<Id extends string = string, S = States> {
   /** @defaultValue `'unordered'` */
   readonly network?: VerifyNetwork
   /**
-   * Total number of crashes. A crashed node may restart at any time.
+   * Total number of crashes. A crashed node may restart at any time. If the scenario's `faults`
+   * crash nodes, a pass is undecided until this is set, if only to 0.
    * @defaultValue 0
    */
   readonly crashes?: number
