@@ -1,5 +1,6 @@
 // Finds the properties of states whose passes say nothing: one that reads a field which no state
-// has, and one whose fields never change because each run ends before its first timer.
+// has and no handler assigns, and one whose fields never change because each run ends before its
+// first timer, with its work unfinished.
 //
 // After a campaign's first seed, each such property is evaluated once more on the final states, to
 // see which fields it reads. Usually that is all. While a suspicion remains, each seed is repeated
@@ -11,6 +12,8 @@ import { isRecord } from '../simulator/data/kind.ts'
 import { ValueHash } from '../simulator/data/value-hash.ts'
 import { type Diagnostic, withoutDiagnostics } from '../simulator/kernel/diagnostics.ts'
 import { pluralize } from '../simulator/kernel/number-format.ts'
+import type { NodeDefinition } from '../simulator/node/definition.ts'
+import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
 import { type Run, Simulation } from '../simulator/simulation/simulation.ts'
@@ -58,24 +61,54 @@ function findSuspicions(scenario: Scenario, run: Run, property: Property): Suspi
   const finalStates = Object.keys(scenario.nodes)
     .filter((id) => specs.includes(scenario.nodes[id]!))
     .map((id) => run.states[id])
-  let missing = fields.filter((field) => !isInAny(finalStates, field))
+  const unset = fields.filter((field) => !isInAny(finalStates, field))
+  let missing = unset.filter((field) => !specs.some((spec) => assignsField(spec.definition, field)))
+  // The timer of any node may lead to the handler that sets an optional field.
+  const timed = missing.length < unset.length ? Object.values(scenario.nodes) : specs
   const mayAwaitTimer =
     fields.length > 0 &&
     property.type === 'always' &&
     run.stats.timeouts === 0 &&
-    specs.some(({ definition }) => definition.timeout.size > 0 || definition.run !== null)
+    timed.some(({ definition }) => definition.timeout.size > 0 || definition.run !== null)
   if (missing.length === 0 && !mayAwaitTimer) return []
 
-  const hashes = new Set<number>()
-  const hosts = repeatRun(scenario, run, kinds, (states, hasBooted) => {
+  const { hosts, hasChanged } = repeatRun(scenario, run, kinds, fields, (states) => {
     missing = missing.filter((field) => !isInAny(states, field))
-    if (!mayAwaitTimer || !hasBooted || hashes.size > 1) return
-    const values = states.map((state) => fields.map((field) => Object(state)[field]))
-    hashes.add(new ValueHash(true).hash(values))
   })
   if (missing.length > 0) return missing.map((field) => [name, field])
-  const awaitsTimer = hosts.some(({ spec, timers }) => kinds.includes(spec.kind) && timers.isAnySet)
-  return hashes.size === 1 && awaitsTimer ? [[name, null]] : []
+  const awaitsTimer = hosts.some(
+    ({ spec, timers }) => timers.isAnySet && timed.some(({ kind }) => kind === spec.kind),
+  )
+  const isStalled = mayAwaitTimer && awaitsTimer && !hasChanged && !hasFinished(scenario, run)
+  return isStalled ? [[name, null]] : []
+}
+
+/**
+ * Whether the source of a handler assigns to that field of its first parameter. The name alone would
+ * not do: a message often keeps the name of a renamed field.
+ */
+function assignsField({ boot, run, on, timeout, disk }: NodeDefinition, field: string): boolean {
+  return [boot, run, ...on.values(), ...timeout.values(), ...disk.values()].some((handler) => {
+    const source = String(handler)
+    const parameter = /^(?:[^(=]*\(\s*)?([\w$]+)/.exec(source)?.[1] ?? ''
+    const [state, key] = [parameter, field].map(RegExp.escape)
+    const assignment = `${state}\\.${key}\\s*(\\?\\?|\\|\\|)?=(?!=)`
+    const merge = `Object\\.assign\\(${state},\\s*\\{([^{}]*,)?\\s*${key}\\s*[:,}]`
+    return new RegExp(`(?<![\\w$.])(${assignment}|${merge})`).test(source)
+  })
+}
+
+/** Whether no message is left in flight, and some property or goal has seen its state change. */
+function hasFinished(scenario: Scenario, run: Run): boolean {
+  if (Object.values(run.stats.messages).some(({ inFlight }) => inFlight > 0)) return false
+  const allKinds = Object.values(scenario.nodes).map(({ kind }) => kind)
+  return [...scenario.holds, ...scenario.reaches].some((property) => {
+    const { name, kinds } = property
+    const isExercised = run.properties.some((it) => it.name === name && it.exercised > 0)
+    if (!isExercised || name === noCrash.name) return false
+    const fields = listFinalReads(scenario, run, property)
+    return repeatRun(scenario, run, kinds.length > 0 ? kinds : allKinds, fields).hasChanged
+  })
 }
 
 /** Lists the fields that a predicate reads of the final states; none if that cannot be told. */
@@ -111,18 +144,26 @@ function listFinalReads({ nodes }: Scenario, { states }: Run, property: Property
   return isGeneric ? [] : [...fields]
 }
 
-/** Shows the states of some kinds after each of their steps, and returns the nodes at the end. */
+/**
+ * Shows the states of some kinds after each of their steps. Returns the nodes at the end, and
+ * whether `fields` changed after the start. An empty list stands for the whole state.
+ */
 function repeatRun(
   scenario: Scenario,
   { plan }: Run,
   kinds: readonly string[],
-  visit: (states: readonly unknown[], hasBooted: boolean) => void,
-): Simulation['hosts'] {
+  fields: readonly string[],
+  visit?: (states: readonly unknown[]) => void,
+): { hosts: Simulation['hosts']; hasChanged: boolean } {
+  const hashes = new Set<number>()
+  const select = (state: unknown) =>
+    fields.length > 0 ? fields.map((field) => Object(state)[field]) : state
   const monitor: Property['monitor'] = (nodes) => {
     let hasBooted = false
     const changed = () => {
       const states = nodes.filter(({ kind }) => kinds.includes(kind)).map(({ state }) => state)
-      visit(states, hasBooted)
+      visit?.(states)
+      if (hasBooted && hashes.size < 2) hashes.add(new ValueHash(true).hash(states.map(select)))
       return null
     }
     const started = () => {
@@ -135,7 +176,7 @@ function repeatRun(
   const observed = { ...scenario, holds: [...scenario.holds, observer] }
   const simulation = new Simulation(observed, { plan, messages: 'trusted' })
   simulation.run()
-  return simulation.hosts
+  return { hosts: simulation.hosts, hasChanged: hashes.size > 1 }
 }
 
 /** Returns a diagnostic for each suspicion that all seeds have confirmed. */
