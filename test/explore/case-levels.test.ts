@@ -35,6 +35,7 @@ const levelsByCase: Record<DiagnosticCase, string> = {
   'early-end': 'error error error',
   'console-assert': 'error error error',
   'shared-tables': 'error error error',
+  'assumed-lock': 'error error error',
   'swept-bound': 'warn warn warn',
 }
 

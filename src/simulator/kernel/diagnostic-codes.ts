@@ -255,7 +255,8 @@ export const diagnosticCases = {
     code: 'suspicious-code',
     subject: '<property>/<field>',
     level: { whole: 'error', part: 'warn', sample: 'warn' },
-    meaning: 'A predicate on states reads a field that no state of any seed has.',
+    meaning:
+      'A predicate on states reads a field that no state of any seed has, and that no handler assigns.',
   },
   'no-fault': {
     code: 'not-exercised',
@@ -367,6 +368,12 @@ export const diagnosticCases = {
     code: 'not-simulated',
     level: 'error',
     meaning: 'Clients asked one PostgreSQL node for two databases, which share their tables.',
+  },
+  'assumed-lock': {
+    code: 'ignored-signal',
+    level: 'error',
+    meaning:
+      "A call outlasted its signal, because the fake's async callback was [taken for a lock](fake-rules.md#async-callbacks).",
   },
   'swept-bound': {
     code: 'hidden-failure',

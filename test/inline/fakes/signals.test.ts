@@ -461,21 +461,24 @@ describe('a retry that counts twice after the timeout of a method with an async 
     expect(countVisit(false)).rejects.toThrow('expected 2 to be less than 2'),
   )
 
-  test('is missed if the method checks its signal first, as a lock does', { tags: 'slow' }, () =>
-    countVisit(true),
+  test('is undecided if the method checks its signal first, as a lock does', { tags: 'slow' }, () =>
+    expect(countVisit(true)).rejects.toThrow(/undecided.*ignored-signal:db.update\/callback/s),
   )
 })
 
-test('a call that outlasts its signal gets a note only if its callback is taken for a lock', async () => {
+test('a call that outlasts its signal is undecided only if its callback is taken for a lock', async () => {
   type Method = (signal: AbortSignal, work: () => Promise<unknown>) => Promise<unknown>
-  const run = (method: Method, time: number) =>
+  const run = (method: Method, time: number, diagnostics = {}) =>
     runOnce((sim) => sim.fake('api', { method }).method(abortAfter(time), () => sleep(100)), {
       ...slowNetwork,
-      diagnostics: { 'ignored-signal': 'error' },
+      diagnostics,
     })
   const checkFirst: Method = async (signal, work) => [signal.throwIfAborted(), await work()]
   await expect(run(checkFirst, 350)).rejects.toThrow('[ignored-signal:api.method/callback]')
+  await run(checkFirst, 350, { 'ignored-signal:api.method/callback': 'off' })
   await run(checkFirst, 5_000)
-  await run(async (signal, work) => [await wait(1, signal), await work()], 350)
+  const listenFirst: Method = async (signal, work) => [await wait(1, signal), await work()]
+  await expect(run(listenFirst, 450)).rejects.toThrow('[ignored-signal:api.method/callback]')
+  await run(async (signal, work) => [signal.addEventListener('abort', () => {}), await work()], 350)
   await run(async (signal, work) => [signal.aborted, await work(), signal.aborted], 350)
 })

@@ -35,6 +35,8 @@ export class AbortableCall {
   private readonly apply: () => unknown
   private phase: 'request' | 'method' | 'reply' = 'request'
   private isPending = true
+  /** Whether the running method had a listener when the signal fired. */
+  private hasNotifiedMethod = false
   private execution:
     | { readonly signalUse: SignalUse; readonly outcome: Promise<unknown> }
     | undefined
@@ -74,6 +76,8 @@ export class AbortableCall {
     const listen = () =>
       watchSignal(this.signal, this.use.caller.run, () => {
         const { isAlive, isDurable } = this.use.caller
+        this.hasNotifiedMethod =
+          this.phase === 'method' && !!this.execution?.signalUse.listeners.size
         if (this.isPending && (isAlive || isDurable)) this.reject(this.chooseRejection())
       })
     if (this.use.caller.describer === undefined) listen()
@@ -82,8 +86,8 @@ export class AbortableCall {
 
   /** Call it when the reply has arrived, or the connection is lost. */
   finish(): void {
-    if (this.isPending && this.use.hasAsyncCallback && this.execution?.signalUse.hasMissedAbort)
-      noteAssumedLock(this.name)
+    const hasMissedAbort = this.execution?.signalUse.hasMissedAbort && !this.hasNotifiedMethod
+    if (this.isPending && this.use.hasAsyncCallback && hasMissedAbort) reportAssumedLock(this.name)
     this.isPending = false
   }
 
@@ -221,11 +225,12 @@ export class AbortableCall {
 }
 
 /** No run can show whether an async callback holds a lock, or computes an update that can time out. */
-function noteAssumedLock(call: string): void {
+function reportAssumedLock(call: string): void {
   emitDiagnostic({
     code: 'ignored-signal',
+    case: 'assumed-lock',
     subject: `${call}/callback`,
-    message: `a call of ${call} went on although its signal fired, because the method had checked the signal and then started an async callback, as a lock does. If the real call can still time out, this test has not tried that: remove the check from the fake (see docs/fake-rules.md#async-callbacks).`,
+    message: `a call of ${call} went on although its signal fired, because the method had used the signal and then started an async callback, as a lock does. If the real call can still time out, as an update can, remove the signal from the fake. Accept this only if the callback holds a lock (see docs/fake-rules.md#async-callbacks).`,
   })
 }
 

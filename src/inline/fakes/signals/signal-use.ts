@@ -40,9 +40,9 @@ export class SignalUse {
     return this.hasListened && this.listeners.size === 0
   }
 
-  /** Whether it has only checked the signal, and only before that had fired. */
+  /** Whether it has used the signal, but only before that had fired. */
   get hasMissedAbort(): boolean {
-    return this.isUsed && !this.hasListened && !this.hasSeenAbort && hasFired(this.shown)
+    return this.isUsed && !this.hasSeenAbort && hasFired(this.shown)
   }
 
   observe(execute: () => Promise<unknown>): Promise<unknown> {
