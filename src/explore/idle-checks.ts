@@ -1,12 +1,7 @@
 // The diagnostics for the properties and faults that had no effect in any run of a campaign.
 
 import type { Extent } from '../simulator/kernel/diagnostic-codes.ts'
-import {
-  createIdleInput,
-  createNotExercised,
-  type Diagnostic,
-  withCase,
-} from '../simulator/kernel/diagnostics.ts'
+import { createNotExercised, type Diagnostic, withCase } from '../simulator/kernel/diagnostics.ts'
 import { pluralize } from '../simulator/kernel/number-format.ts'
 import { describeIdleNodes, hasOnlyOwnNodes } from '../simulator/node/own-handlers.ts'
 import {
@@ -45,13 +40,9 @@ export function hasFewSeeds(scenario: Scenario, seedCount: number): boolean {
   return seedCount < (scenario.seeds ?? sufficientSeeds)
 }
 
-export function findExtent(
-  scenario: Scenario,
-  { seeds }: Batch,
-  { extent }: CoverageScope,
-): Extent {
+export function findExtent(scenario: Scenario, batch: Batch, { extent }: CoverageScope): Extent {
   if (extent !== undefined && extent !== 'whole') return extent
-  return hasFewSeeds(scenario, seeds) || narrowsSwarm(scenario) ? 'part' : 'whole'
+  return hasFewSeeds(scenario, batch.seeds) || narrowsSwarm(scenario) ? 'part' : 'whole'
 }
 
 export function describeIdleChecks(
@@ -101,24 +92,20 @@ export function describeEmptyWorkload(batch: Batch): Diagnostic[] {
   const { seeds, seedsWithEmptyWorkload, shown } = batch
   if (seeds < 2 || seedsWithEmptyWorkload !== seeds || shown.length > 0) return []
   const message = `operations gave an empty list in all ${seeds} seeds, so no client had work. Correct its function or arbitrary, or give check the option plan: plans(scenario, { operations }).`
-  return [createIdleInput('operations', message)]
+  return [{ code: 'not-exercised', case: 'idle-input', subject: 'operations', message }]
 }
 
 /** A state that is never exposed is only a warning if all that is checked has seen another. */
-export function describeUnexposedStates(
-  { holds }: Scenario,
-  { callbackUses: uses = {} }: Batch,
-): Diagnostic[] {
+export function describeUnexposedStates({ holds }: Scenario, batch: Batch): Diagnostic[] {
+  const uses = batch.callbackUses ?? {}
   const keys = Object.keys(uses).filter((key) => getCallbackKind(key) === 'state')
   const watched = holds.map(({ kinds }) => kinds.map((kind) => formatCallbackKey('state', kind)))
   const unexposed = [keys, ...watched].filter((group) => !group.some((key) => uses[key])).flat()
-  return keys
-    .filter((key) => !uses[key])
-    .map((key) => {
-      const warning = describeIdleCallback(key)
-      const message = `${warning.message}, so only its initial value could be checked. Call expose() in the program, or remove its option state.`
-      return unexposed.includes(key) ? withCase(warning, 'idle-input', message) : warning
-    })
+  return listIdleCallbacks(batch, ['state']).map((key) => {
+    const warning = describeIdleCallback(key)
+    const message = `${warning.message}, so only its initial value could be checked. Call expose() in the program, or remove its option state.`
+    return unexposed.includes(key) ? withCase(warning, 'idle-input', message) : warning
+  })
 }
 
 /** An idle kind of fault or condition is only a warning if another fault was injected. */

@@ -1,13 +1,16 @@
+import { faultLabel } from '../simulator/faults/label.ts'
 import {
   applyLevels,
   type Diagnostic,
   type DiagnosticSet,
   isErrorLevel,
   type ReportedDiagnostic,
+  withExtent,
 } from '../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import { listProperties } from '../simulator/simulation/scenario/parameters.ts'
+import { hasEmptyWorkload, planOf } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { listCopyWarnings } from '../simulator/simulation/scenario/validate-scenario.ts'
 import type { Gap } from './audit/calls.ts'
@@ -21,7 +24,7 @@ import { deadlock } from './states/checked-model.ts'
 import { observesBacklogs } from './states/nodes/model-connections.ts'
 import type { Reductions } from './states/transition-system.ts'
 import { type ExhaustedBound, hasUnexpectedViolation } from './termination.ts'
-import { judgeVacuity, listFaultKinds } from './warnings.ts'
+import { judgeVacuity } from './warnings.ts'
 
 /**
  * The result of model checking a scenario, whose properties are listed in `holds` (must hold),
@@ -167,9 +170,9 @@ export function createVerification(
       ...judgeVacuity(scenario, outcome.vacuityWarnings, emitted, {
         isComplete,
         depth: progress.depth,
-        seed,
         hasOtherCheck: violations.length > 0 || scenario.verify?.mayEnd !== undefined,
       }),
+      ...listIdleInputs(scenario, seed),
       ...listUnexplored(scenario, isComplete || violated.has(noCrash.name)),
     )
   if (!hasUnexpected && verdict !== 'undecided')
@@ -179,7 +182,9 @@ export function createVerification(
     return decided.length > 0 ? describeAssumption(assumption, decided) : []
   })
   const assumptions = assumptionNotes.map(({ subject }) => subject).sort()
-  const diagnostics = applyLevels([...found, ...assumptionNotes], scenario.diagnostics)
+  // A search ends once it has shown the expected violations.
+  const all = withExtent([...found, ...assumptionNotes], isComplete ? 'whole' : 'sample')
+  const diagnostics = applyLevels(all, scenario.diagnostics)
   const warnings = diagnostics.filter(({ level }) => level !== 'note').map(({ message }) => message)
   const errors = diagnostics.filter(isErrorLevel)
   // The subject is a property's name, which a detail may follow.
@@ -212,6 +217,18 @@ export function createVerification(
   }
 }
 
+/** A search injects only the faults that its bounds allow, and has the operations of one seed. */
+function* listIdleInputs(scenario: Scenario, seed: string): Generator<Diagnostic> {
+  const idle = { code: 'not-exercised', case: 'idle-input' } as const
+  if (scenario.verify!.crashes === undefined && hasFault(scenario, /crash|wipe|kill|deploy/)) {
+    const message =
+      "the scenario's faults crash nodes, but the search tried no crash. Add the bound crashes: 1 to verify, or crashes: 0 to leave crashes out."
+    yield { ...idle, subject: 'crashes', message }
+  }
+  if (hasEmptyWorkload(planOf({ ...scenario, swarm: {} }, seed)))
+    yield { ...idle, subject: 'operations', message: `seed ${seed} gives no client an operation.` }
+}
+
 function listUnexplored(scenario: Scenario, isNoCrashDecided: boolean): Diagnostic[] {
   const unexplored: Diagnostic[] = []
   if (!isNoCrashDecided)
@@ -233,11 +250,19 @@ function listUnexplored(scenario: Scenario, isNoCrashDecided: boolean): Diagnost
  * Whether the scenario's faults can delay a node in a way that the search does not cover: a timer
  * fires late, or several events are handled after a peer saw a connection break.
  */
-function omitsPauses({ verify, holds, violates, faults }: Scenario): boolean {
+function omitsPauses(scenario: Scenario): boolean {
+  const { verify, holds, violates } = scenario
   if (!(verify!.clock || verify!.synchronous || observesBacklogs(verify!, [...holds, ...violates])))
     return false
   // A trigger or a script may choose any fault.
-  return listFaultKinds(faults).some((kind) => kind === null || /pause|slow/.test(kind))
+  return hasFault(scenario, /pause|slow|unknown/)
+}
+
+function hasFault({ faults }: Scenario, label: RegExp): boolean {
+  const kinds = faults.map((source) =>
+    'kinds' in source ? source.kinds : 'fault' in source ? faultLabel(source.fault) : 'unknown',
+  )
+  return label.test(kinds.join())
 }
 
 /** Whether a result claims that some kind of state does not exist. */

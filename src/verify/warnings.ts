@@ -2,14 +2,8 @@
 
 import { listOriginals } from '../simulator/checkers/parts/part-properties.ts'
 import type { Property } from '../simulator/checkers/property.ts'
-import { faultLabel } from '../simulator/faults/label.ts'
 import type { DiagnosticCode } from '../simulator/kernel/diagnostic-codes.ts'
-import {
-  createIdleInput,
-  createNotExercised,
-  type Diagnostic,
-  withExtent,
-} from '../simulator/kernel/diagnostics.ts'
+import { createNotExercised, type Diagnostic } from '../simulator/kernel/diagnostics.ts'
 import { markMisspeltHandlers } from '../simulator/node/unhandled-message.ts'
 import {
   describeIdleProperties,
@@ -19,7 +13,6 @@ import {
   describeIdleCallback,
   formatCallbackKey,
 } from '../simulator/simulation/recording/callback-uses.ts'
-import { hasEmptyWorkload, planOf } from '../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { selectCheckedVariant } from './requirements.ts'
 import type { TransitionSystem } from './states/transition-system.ts'
@@ -84,8 +77,7 @@ export function judgeVacuity(
     isComplete,
     hasOtherCheck,
     depth,
-    seed,
-  }: { isComplete: boolean; hasOtherCheck: boolean; depth: number; seed: string },
+  }: { isComplete: boolean; hasOtherCheck: boolean; depth: number },
 ): Diagnostic[] {
   const variant = selectCheckedVariant(scenario)
   const listSubjects = (code: DiagnosticCode) =>
@@ -97,45 +89,14 @@ export function judgeVacuity(
     else if (subjects.includes(name)) idle.set(name, 'unexercised')
   // An ignored message was delivered, and has its own diagnostic.
   const hasIgnoredMessage = emitted.some(({ code }) => code === 'unhandled-message')
-  const found = [
+  return [
     ...joinUnusedHandlers(warnings, isComplete),
     ...describeIdleProperties(variant.holds, { idle, hasOtherCheck, where: 'the search' }),
     ...(!hasOtherCheck && !hasIgnoredMessage
       ? describeIdleSearch(variant, listSubjects('never-ran'), depth)
       : []),
-    ...describeIdleInputs(scenario, seed),
     ...markMisspeltHandlers(emitted, variant, listSubjects('never-ran')),
   ]
-  // A search ends once it has shown the expected violations.
-  return withExtent(found, isComplete ? 'whole' : 'sample')
-}
-
-/** A search injects only the faults that its bounds allow, and has the operations of one seed. */
-function describeIdleInputs(scenario: Scenario, seed: string): Diagnostic[] {
-  const found: Diagnostic[] = []
-  const kinds = listFaultKinds(scenario.faults).join()
-  if (/crash|wipe|kill|deploy/.test(kinds) && scenario.verify!.crashes === undefined)
-    found.push(
-      createIdleInput(
-        'crashes',
-        "the scenario's faults crash nodes, but the search tried no crash. Add the bound crashes: 1 to verify, or crashes: 0 to leave crashes out.",
-      ),
-    )
-  if (hasEmptyWorkload(planOf({ ...scenario, swarm: {} }, seed)))
-    found.push(
-      createIdleInput(
-        'operations',
-        `operations gave an empty list for seed ${seed}, so no client had work in the search.`,
-      ),
-    )
-  return found
-}
-
-/** Lists the labels of the faults, with `null` for a trigger or a script, which declares none. */
-export function listFaultKinds(faults: Scenario['faults']): (string | null)[] {
-  return faults.flatMap<string | null>((source) =>
-    'kinds' in source ? source.kinds : 'fault' in source ? faultLabel(source.fault) : null,
-  )
 }
 
 /** A property that reads parts records its own usage, apart from that of its original. */

@@ -5,7 +5,6 @@ import { isBetweenNodes } from '../../explore/systematic/call-sites.ts'
 import { type CampaignScope, type Decision, decideCampaign } from '../../explore/verdict.ts'
 import { failsCalls } from '../../simulator/faults/service-faults.ts'
 import {
-  createIdleInput,
   type Diagnostic,
   formatDiagnostic,
   isErrorLevel,
@@ -52,7 +51,7 @@ export function describeIdleInputs(
   const { scenario } = inline
   const found: Diagnostic[] = []
   const add = (subject: string, ...lines: string[]) =>
-    found.push(createIdleInput(subject, lines.join('\n')))
+    found.push({ code: 'not-exercised', case: 'idle-input', subject, message: lines.join('\n') })
   const idleDelays = inline.getObservations().idleFaults.describe(runs.length)
   if (idleDelays.length > 0) add('delayMessages', ...idleDelays)
   const hasTimedFaults = runs.some(({ plan }) =>

@@ -181,11 +181,6 @@ export function createNotExercised(subject: string, description: string): Diagno
   return { code: 'not-exercised', subject, message: `not exercised: ${description}` }
 }
 
-/** For faults, operations or state that the test declares, but that no run or step has had. */
-export function createIdleInput(subject: string, message: string): Diagnostic {
-  return { code: 'not-exercised', case: 'idle-input', subject, message }
-}
-
 export function getDiagnosticKey({ code, subject }: Diagnostic): `${DiagnosticCode}:${string}` {
   return `${code}:${subject}`
 }

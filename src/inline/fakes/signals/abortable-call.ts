@@ -35,8 +35,6 @@ export class AbortableCall {
   private readonly apply: () => unknown
   private phase: 'request' | 'method' | 'reply' = 'request'
   private isPending = true
-  /** Whether the running method had a listener when the signal fired. */
-  private hasNotifiedMethod = false
   private execution:
     | { readonly signalUse: SignalUse; readonly outcome: Promise<unknown> }
     | undefined
@@ -76,8 +74,7 @@ export class AbortableCall {
     const listen = () =>
       watchSignal(this.signal, this.use.caller.run, () => {
         const { isAlive, isDurable } = this.use.caller
-        this.hasNotifiedMethod =
-          this.phase === 'method' && !!this.execution?.signalUse.listeners.size
+        if (this.phase === 'method') this.execution!.signalUse.noteAbort()
         if (this.isPending && (isAlive || isDurable)) this.reject(this.chooseRejection())
       })
     if (this.use.caller.describer === undefined) listen()
@@ -86,8 +83,8 @@ export class AbortableCall {
 
   /** Call it when the reply has arrived, or the connection is lost. */
   finish(): void {
-    const hasMissedAbort = this.execution?.signalUse.hasMissedAbort && !this.hasNotifiedMethod
-    if (this.isPending && this.use.hasAsyncCallback && hasMissedAbort) reportAssumedLock(this.name)
+    if (this.isPending && this.use.hasAsyncCallback && this.execution?.signalUse.hasMissedAbort)
+      reportAssumedLock(this.name)
     this.isPending = false
   }
 

@@ -61,6 +61,11 @@ export class SignalUse {
     return this.shown
   }
 
+  /** Call it if the signal fires while the method runs. */
+  noteAbort(): void {
+    this.hasSeenAbort ||= this.listeners.size > 0
+  }
+
   noteListener(listener: ListenerArguments[1]): void {
     const { signal, listeners } = this
     this.isUsed = this.hasListened = true
