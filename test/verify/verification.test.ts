@@ -2,20 +2,29 @@ import {
   allEqual,
   always,
   alwaysWithMemory,
+  at,
+  chaos,
   cluster,
+  crash,
+  crashes,
   defineNode,
   defineProgram,
   eventually,
   eventuallyAlways,
   ms,
+  partitions,
+  pauses,
   percent,
+  permanentFaults,
   scenario,
   seconds,
   simulate,
   sometimes,
   verify,
+  wipe,
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
+import { listKeys } from '../simulator/kernel/emitted-diagnostics.ts'
 
 /** The verdicts of a run and of a search. */
 function verdicts(parts) {
@@ -265,4 +274,51 @@ it('advises a generator to sleep for a range, and verifies one that does', () =>
   }
   expect(() => search((ctx) => ctx.random.int(1, 9_000))).toThrow('yield* ctx.sleep([min, max])')
   expect(search(() => [1, 9])).toMatchObject({ verdict: 'verified', states: 2 })
+})
+
+describe('the faults of the scenario', () => {
+  const counter = defineNode('counter', {
+    initial: () => ({ count: 0 }),
+    boot: (_state, ctx) => ctx.after(ms(1), 'add'),
+    timeout: { add: (state) => state.count++ },
+  })
+  const create = (parts) =>
+    scenario({
+      title: 'Counters',
+      nodes: { a: counter(), b: counter(), c: counter() },
+      until: ms(100),
+      holds: [always('at most 1', counter, (all) => all.every(({ count }) => count <= 1))],
+      verify: {},
+      ...parts,
+    })
+  const every = ms(10)
+
+  it.for([
+    ['crashes()', crashes({ every, downFor: [1, 2] })],
+    ['chaos()', chaos({ every, lastFor: [1, 2] })],
+    ['a timed crash', at(1, crash('a'))],
+    ['a wipe', at(1, wipe('a'))],
+    ['a conditional crash', { when: () => true, fault: crash('a') }],
+    ['a permanent crash', permanentFaults({ kinds: ['crash'], atMost: 1 })],
+  ] as const)('a search is undecided until it has a bound for %s', ([, fault]) => {
+    const subject = create({ faults: [fault] })
+    const { verdict, diagnostics } = verify(subject)
+    expect([verdict, listKeys(diagnostics!)]).toEqual(['undecided', ['not-exercised:crashes']])
+    expect(verify(subject, { bounds: { crashes: 1 } }).verdict).toBe('verified')
+    expect(verify({ ...subject, verify: { crashes: 0 } }).diagnostics).toBeUndefined()
+  })
+
+  it('pauses and partitions need no bound', () => {
+    const timing = { every, lastFor: [1, 2] } as const
+    expect(verify(create({ faults: [pauses(timing), partitions(timing)] })).verdict).toBe(
+      'verified',
+    )
+  })
+
+  it('a search that ends at its expected violation needs no bound', () => {
+    const violates = [always('at most 0', counter, (all) => all.every(({ count }) => count === 0))]
+    expect(verify(create({ faults: [at(1, crash('a'))], holds: [], violates })).verdict).toBe(
+      'shown',
+    )
+  })
 })
