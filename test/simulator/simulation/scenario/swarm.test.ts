@@ -34,7 +34,7 @@ const greeters = scenario({ size: 2, limit: 99 }, ({ size, limit }) => ({
   faults: [crashes({ every: ms(50), downFor: [ms(1), ms(2)] })],
   until: ms(100),
   holds: [atMost(limit)],
-  verify: {},
+  verify: { crashes: 0 },
 }))
 
 const plans = Array.from({ length: 40 }, (_, seed) => planOf(greeters, seed))

@@ -276,7 +276,8 @@ describe('a node that is paused while its connection breaks', () => {
     const warning = [expect.stringContaining('paused or slow')]
     expect(warn({ ...ordered, faults })).toEqual(warning)
     expect(warn({ faults, verify: { breaks: 0, synchronous: true } })).toEqual(warning)
-    expect(warn({ ...ordered, faults: [at(0, crash('store'))] })).toEqual([])
+    const withCrash = { faults: [at(0, crash('store'))], verify: { breaks: 1, crashes: 0 } }
+    expect(warn({ ...ordered, ...withCrash })).toEqual([])
     expect(warn({ faults })).toEqual([])
   })
 })
