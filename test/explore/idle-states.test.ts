@@ -118,6 +118,17 @@ describe('a run that ends before its only timer', () => {
       expect(listErrors({ nodes, holds: [noAbort, other] }), other.name).toEqual(stalled)
   })
 
+  it('is undecided if the other property was never exercised', () => {
+    const idle = alwaysWithMemory(
+      'idle',
+      voter,
+      () => ({}),
+      () => null,
+    )
+    const diagnostics = { 'not-exercised:idle': 'off' }
+    expect(listErrors({ nodes, holds: [noAbort, idle], diagnostics })).toEqual(stalled)
+  })
+
   it('is undecided if a message is still in flight', () => {
     expect(listErrors({ nodes, holds: [noAbort, votes], until: 5000 })).toEqual(stalled)
   })
