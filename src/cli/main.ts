@@ -3,8 +3,9 @@ import Module from 'node:module'
 import { createRejectionError, UsageError } from '../simulator/kernel/errors.ts'
 import { createRuntimeError, isOldNode } from '../simulator/kernel/runtimes.ts'
 import { declareProgram } from './declarations/program.ts'
-import { type ExitCode, exitCodes } from './exit-codes.ts'
+import { type ExitCode, exitCodes, releaseInterrupts } from './exit-codes.ts'
 import { clearProgressLines, eraseProgressLines } from './output/progress-line.ts'
+import { reportWriteErrors } from './output/write-errors.ts'
 
 // An old Node.js must get this far, so the static imports may not need a new one.
 if (isOldNode(process.versions)) {
@@ -47,11 +48,8 @@ if (command !== undefined)
     command.name() === 'worker' ? null : printNotice,
   )
 
-// A closed pipe (`| head`) is not an error and does not change the result.
-for (const stream of [process.stdout, process.stderr])
-  stream.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EPIPE') throw error
-  })
+// `git bisect run` would take the code of a usage error for a violation.
+reportWriteErrors(() => (command?.opts().expectPass ? exitCodes.bisectSkip : exitCodes.usage))
 
 process.on('exit', reportEarlyExit).on('unhandledRejection', exitOnRejection)
 try {
@@ -60,6 +58,7 @@ try {
   process.exitCode = reportError(error)
 }
 process.off('exit', reportEarlyExit).off('unhandledRejection', exitOnRejection)
+releaseInterrupts()
 // A real timer in the user's files may still throw, and must not leave a green report.
 process.on('uncaughtExceptionMonitor', (error) => {
   if (!process.exitCode && process.listenerCount('uncaughtException') === 0)

@@ -1,7 +1,6 @@
 // The corpus is a folder of saved failures, one JSON file each, which `run` replays before any
 // seed.
 
-import { randomUUID } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync } from 'node:fs'
 import { dirname, join, sep } from 'node:path'
 import { type FailureRecord, parseFailure } from '../explore/replay/failure-record.ts'
@@ -200,9 +199,7 @@ export function saveFailure(
 
 /** @throws UsageError if it cannot be written. The previous file is then unchanged. */
 export function writeFailure(path: string, failure: FailureRecord): void {
-  // Use a UUID: threads share a process ID, and so can containers on one volume.
-  const tempPath = `${path}.${randomUUID()}.unfinished`
-  writeFileAtomically(path, formatFailureJson(failure), 'a failure', tempPath)
+  writeFileAtomically(path, formatFailureJson(failure), 'a failure', { isShared: true })
 }
 
 /**

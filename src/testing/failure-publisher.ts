@@ -2,10 +2,11 @@
 // found, then shrunk, and then published: saved again, written as a page, and returned as text. All of
 // that passes one filter for credentials. A front end chooses the sentences and adds its commands.
 
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { digest } from '../compiler/files.ts'
+import { writeFileAtomically } from '../corpus/atomic-write.ts'
 import { getReportFolder } from '../corpus/project.ts'
 import { findStorageProblem } from '../corpus/read-back.ts'
 import { UnshrunkFailure } from '../corpus/unshrunk-failure.ts'
@@ -214,7 +215,7 @@ export class FailurePublisher {
       const folder = getReportFolder()
       const path = join(folder, `${basename(name)}-${digest(key)}.html`)
       mkdirSync(folder, { recursive: true })
-      writeFileSync(path, html)
+      writeFileAtomically(path, html, 'the page', { isShared: true })
       return `Trace viewer: ${pathToFileURL(path)}`
     } catch (error) {
       return `No report was written: ${getErrorMessage(error)}`

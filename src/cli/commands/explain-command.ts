@@ -94,8 +94,7 @@ async function explain(
   const selected = await selectRun(name, args, options)
   const { scenario, file, seed, failure: given, planned, stall } = selected
   const failure = given && isToken(name) ? expandToken(scenario, given) : given
-  const interrupt = new AbortController()
-  process.once('SIGINT', () => interrupt.abort())
+  const signal = createInterruptSignal()
   const progressLine = new ProgressLine()
   progressLine.showIfSlow(() => 'repeating the run, and looking for similar failures')
   const task: ExplainTask = {
@@ -112,7 +111,6 @@ async function explain(
     includesPrograms: options.full,
   }
   const unshrunk = corpus === false ? undefined : new UnshrunkFailure(corpus)
-  const { signal } = interrupt
   const onProgress = (message: ExplainMessage) => {
     if (!('unshrunk' in message)) progressLine.show(() => formatProgress(message))
     else if (unshrunk?.path === undefined) unshrunk?.save(message.unshrunk)

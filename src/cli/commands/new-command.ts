@@ -1,8 +1,9 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 // `isInstalled` uses `Module.createRequire`, because a named import would make the bundler import
 // `node:module` in the simulator's bundle too.
 import Module from 'node:module'
 import { join } from 'node:path'
+import { writeFileAtomically } from '../../corpus/atomic-write.ts'
 import { formatPath, projectFolder, scenarioFolder } from '../../corpus/project.ts'
 import { formatCommand, packageRunner, quoteShellArgument } from '../../corpus/shell-command.ts'
 import { version } from '../../corpus/version.ts'
@@ -71,17 +72,15 @@ export async function newCommand(
     )
   try {
     if (!existsSync(folder)) mkdirSync(folder)
-    if (program !== null) writeFileSync(program.path, program.source, { flag: 'wx' })
+    if (program !== null) writeFileAtomically(program.path, program.source, 'the program')
     const source =
-      program?.scenario ?? readFileSync(join(templates, `${template}.${templateExtension}`))
-    writeFileSync(protocol, source, {
-      flag: 'wx',
-    })
+      program?.scenario ?? readFileSync(join(templates, `${template}.${templateExtension}`), 'utf8')
+    writeFileAtomically(protocol, source, 'the template')
     const text = readFileSync(join(templates, `${testTemplate}.test.${templateExtension}`), 'utf8')
-    writeFileSync(test, text.replace(/\.\/\w+\.(?:ts|mjs)/, `./${name}.${compiledExtension}`), {
-      flag: 'wx',
-    })
+    const testSource = text.replace(/\.\/\w+\.(?:ts|mjs)/, `./${name}.${compiledExtension}`)
+    writeFileAtomically(test, testSource, 'the test')
   } catch (error) {
+    if (error instanceof UsageError) throw error
     throw new UsageError(
       `Expected to write into the folder of the project, but that failed: ${(error as Error).message}. Go to a folder of your own.`,
     )

@@ -1,7 +1,8 @@
 import { once } from 'node:events'
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { writeFileAtomically } from '../../corpus/atomic-write.ts'
 import { loadScenario, loadSingleScenario } from '../../runner/loader/scenario-loader.ts'
 import { resolvePackagePath } from '../../runner/package-paths.ts'
 import { renderGallery, renderPlayground } from '../../runner/reports/playground-page.ts'
@@ -73,10 +74,10 @@ function writeSite(folder: string, pages: ReadonlyMap<string, string>): void {
       if (existsSync(path) && !readFileSync(path, 'utf8').includes('.play-stage'))
         throw new Error(`${path} is not a playground`)
     mkdirSync(folder, { recursive: true })
-    for (const [file, html] of pages) writeFileSync(join(folder, file), html)
   } catch (error) {
     throw new UsageError(
       `Expected --site to name a folder for the pages, but ${(error as Error).message}; name another folder.`,
     )
   }
+  for (const [file, html] of pages) writeFileAtomically(join(folder, file), html, 'the playground')
 }

@@ -88,6 +88,7 @@ export async function verifyCommand(
   const interrupted = createInterruptSignal()
   const progressLine = new ProgressLine()
   const verifications: Verification[] = []
+  let isCheckpointLost = false
   for (const { file, scenario: loaded } of scenarios) {
     if (interrupted.aborted) break
     // The checked variant is the scenario rebuilt with its `verify.parameters`, if any.
@@ -149,6 +150,7 @@ export async function verifyCommand(
     if (options.json) writeJsonLine(verificationToJson(file, result))
     else console.log(formatVerification(file, scenario, result).join('\n'))
     if (options.checkpoint !== undefined) printResumeHint(options.checkpoint, result)
+    isCheckpointLost ||= result.isSaved === false && result.verification.exhausted !== null
   }
   if (!options.json && scenarios.length > 1) {
     const statuses = verifications.map(({ verdict }) => STATUS_BY_VERDICT[verdict])
@@ -161,6 +163,7 @@ export async function verifyCommand(
     console.error(
       `Stopped: ${verifications.length} of ${scenarios.length} searches ran, the last one partially.`,
     )
+  if (isCheckpointLost) return exitCodes.usage
   if (interrupted.aborted && interrupted.reason !== STDOUT_CLOSED) return exitCodes.interrupted
   if (verifications.some(({ verdict }) => verdict === 'violated')) return exitCodes.violated
   const isUndecided = !isComplete || verifications.some(({ verdict }) => verdict === 'undecided')

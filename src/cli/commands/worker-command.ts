@@ -15,7 +15,7 @@ import {
   type ScenarioFile,
 } from '../../runner/loader/scenario-files.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
-import { type ExitCode, exitCodes } from '../exit-codes.ts'
+import { createInterruptSignal, type ExitCode, exitCodes } from '../exit-codes.ts'
 import { parseJobs } from '../options/jobs.ts'
 import { console } from '../output/console.ts'
 import { parseDurationMs } from './run/run-options.ts'
@@ -53,7 +53,7 @@ export async function workerCommand(
     scanScenarios: () => scanScenarios(args),
   }
   const stop = new AbortController()
-  for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => stop.abort(signal))
+  createInterruptSignal(stop)
   console.error(`Worker ${name} waits for runs at ${redactUrl(url)}.`)
   const sessions = new Map<string, ReturnType<typeof startWorkerSession>>()
   let lastBusyAt = performance.now()

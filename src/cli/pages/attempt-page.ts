@@ -1,7 +1,8 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { withTypeScript } from '../../compiler/typescript.ts'
+import { writeFileAtomically } from '../../corpus/atomic-write.ts'
 import { formatPath } from '../../corpus/project.ts'
 import { EXTERNAL_MODULE } from '../../learn/answers/answer-expression.ts'
 import { compileAnswer } from '../../learn/answers/compile-answer.ts'
@@ -49,7 +50,7 @@ export async function writeAttemptReport(
   )
   const { name, isLab, judgePath } = exercise
   const runsPrograms = libraries.includes(EXTERNAL_MODULE)
-  writeFileSync(
+  writeFileAtomically(
     path,
     [
       `import exercise from ${toImportPath(judgePath)}`,
@@ -64,6 +65,7 @@ export async function writeAttemptReport(
       `export default exercise.worlds(answer)[${JSON.stringify(world)}]`,
       '',
     ].join('\n'),
+    'your attempt',
   )
   const task = { file: { name, path }, plan, property, commands: [] }
   return await writeReport(task, reportPath, { scenario: { nodes: {} }, stall: 10_000 })

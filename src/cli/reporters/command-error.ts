@@ -1,5 +1,6 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { writeFileAtomically } from '../../corpus/atomic-write.ts'
 import { type OutputFormat, requireOutputFile } from '../options/output-file.ts'
 import { type ReporterOptions, wantsAnnotations } from '../options/reporters.ts'
 import { formatAnnotations } from './github-actions.ts'
@@ -26,21 +27,23 @@ export function reportCommandError(
   }
   if (wantsAnnotations(options)) console.error(formatAnnotations([result]).join('\n'))
   const path = options.reporter?.includes('junit') ? options.outputFile : options.junit
-  if (path !== undefined) tryWrite(path, 'XML', formatJunit([result], 0))
+  if (path !== undefined) tryWrite(path, 'XML', formatJunit([result], 0), message)
   if (options.gradescope !== undefined) {
     const messages = [
       'The grader failed, so this score is not a grade. Tell your teacher.',
       message,
     ]
-    tryWrite(options.gradescope, 'JSON', formatGradesForGradescope([], messages))
+    tryWrite(options.gradescope, 'JSON', formatGradesForGradescope([], messages), message)
   }
 }
 
-function tryWrite(path: string, format: OutputFormat, text: string): void {
+function tryWrite(path: string, format: OutputFormat, text: string, message: string): void {
+  // After a failed write of this very file, the message says that the file is as it was.
+  if (message.includes(` in '${path}', but `)) return
   try {
     mkdirSync(dirname(path), { recursive: true })
     requireOutputFile(path, '--output-file', format)
-    writeFileSync(path, text)
+    writeFileAtomically(path, text, 'the error')
   } catch {
     // The error that is being reported matters more, and may be about this path.
   }

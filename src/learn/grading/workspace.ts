@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { writeFileAtomically } from '../../corpus/atomic-write.ts'
 import { formatPath } from '../../corpus/project.ts'
@@ -125,7 +125,7 @@ export function readAnswer(folder: string, { name, isLab }: ExerciseFolder): Ans
 function writeIfMissing(path: string, text: string): void {
   if (existsSync(path)) return
   mkdirSync(dirname(path), { recursive: true })
-  writeFileSync(path, text, { flag: 'wx' })
+  writeFileAtomically(path, text, 'the exercise')
 }
 
 function readProgress(folder: string): Progress {

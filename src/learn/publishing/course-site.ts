@@ -1,15 +1,8 @@
 import { randomUUID } from 'node:crypto'
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { runInNewContext } from 'node:vm'
+import { writeFileAtomically, writeFolderAtomically } from '../../corpus/atomic-write.ts'
 import { version } from '../../corpus/version.ts'
 import { extractLicenceNotices } from '../../runner/loader/licence-notices.ts'
 import { browserModules } from '../../runner/package-paths.ts'
@@ -68,7 +61,6 @@ export async function writeSite(
   folderArgument: string,
   onExercise: (written: number) => void,
 ): Promise<{ readonly hasTypes: boolean; readonly warnings: readonly string[] }> {
-  // Before the previous site is removed, which an error in a figure should leave in place.
   const { figures, warnings } = findResources(course, listTexts(course))
   for (const figure of figures) await loadFigure(course, figure)
   const figureScripts = new Map<string, string>()
@@ -80,65 +72,66 @@ export async function writeSite(
     if (!exercise.isLab) exercises.set(exercise.name, await createSiteExercise(course, exercise))
   }
   const folder = resolve(folderArgument)
-  const assetFolder = join(folder, ASSET_FOLDER)
   try {
-    const identity = identifySite(course, join(assetFolder, 'contents.js'))
-    clearOutputFolder(folder, folderArgument)
+    const identity = identifySite(course, join(folder, ASSET_FOLDER, 'contents.js'))
+    prepareOutputFolder(folder, folderArgument)
     // Write index.html first: it marks the folder as ours even if the export is interrupted.
-    writeFileSync(join(folder, 'index.html'), renderIndexHtml(course))
-    for (const name of ['page.js', 'page.css'])
-      cpSync(findViewerAsset(`classroom/${name}`), join(assetFolder, name))
-    // Writes a chunk: a script that passes its value to the page's callback `lightconePart`.
-    const writeCode = (name: string, expression: string) =>
-      writeFileSync(
-        join(assetFolder, `${name}.js`),
-        `lightconePart(${JSON.stringify(name)}, ${expression})\n`,
-      )
-    const write = (name: string, value: unknown) => writeCode(name, JSON.stringify(value))
-    for (const [file, script] of figureScripts)
-      writeCode(getFiguresChunkName(file), `() => {\n${script}\nreturn figures\n}`)
-    for (const chapter of listChapters(course)) {
-      const links = createSiteLinks(course, chapter)
-      write(getChapterChunkName(chapter.name), { ...chapter, links } satisfies SiteChapter)
-    }
-    const views = readProtocolViews()
-    writeFileSync(join(assetFolder, 'views.js'), views.map(({ script }) => script).join(';\n'))
+    writeFileAtomically(join(folder, 'index.html'), renderIndexHtml(course), 'the site')
     const hasEditor = course.exercises.length > 0
     const types = hasEditor ? loadTypeScriptAssets(process.cwd()) : null
     const hasTypes = types !== null
-    write('contents', createContents(course, identity, exercises, hasTypes))
-    if (types !== null) {
-      write('typescript', types.compiler)
-      write('types', types.files)
-    } else if (hasEditor) write('names', extractCompletions())
-    // The chunk with the trace viewer.
-    write('studio', {
-      script: readViewerAsset('page.js'),
-      style: readViewerAsset('page.css'),
-      views,
-    } satisfies SiteViewer)
     const engine = await bundleEngine({ minify: true })
-    write('engine', engine)
-    if (hasEditor) {
-      const builtIns = listBuiltIns(runInNewContext('globalThis'))
-      write('compiler', {
-        typeScript: createTypeScriptScript(),
-        builtIns,
-        entryPoints: Object.keys(browserModules),
-      })
-      for (const name of ['LICENSE.txt', 'ThirdPartyNoticeText.txt'])
-        cpSync(findViewerAsset(`typescript/${name}`), join(assetFolder, `compiler-${name}`))
-    }
-    const page = readFileSync(join(assetFolder, 'page.js'), 'utf8')
-    const scripts = [
-      page,
-      readViewerAsset('page.js'),
-      engine,
-      types?.compiler ?? '',
-      ...figureScripts.values(),
-    ]
-    writeFileSync(join(assetFolder, 'page-licences.md'), extractLicenceNotices(scripts))
-    for (const [name, exercise] of exercises) write(getExerciseChunkName(name), exercise)
+    writeFolderAtomically(join(folder, ASSET_FOLDER), 'the site', (assetFolder) => {
+      for (const name of ['page.js', 'page.css'])
+        cpSync(findViewerAsset(`classroom/${name}`), join(assetFolder, name))
+      // Writes a chunk: a script that passes its value to the page's callback `lightconePart`.
+      const writeCode = (name: string, expression: string) =>
+        writeFileSync(
+          join(assetFolder, `${name}.js`),
+          `lightconePart(${JSON.stringify(name)}, ${expression})\n`,
+        )
+      const write = (name: string, value: unknown) => writeCode(name, JSON.stringify(value))
+      for (const [file, script] of figureScripts)
+        writeCode(getFiguresChunkName(file), `() => {\n${script}\nreturn figures\n}`)
+      for (const chapter of listChapters(course)) {
+        const links = createSiteLinks(course, chapter)
+        write(getChapterChunkName(chapter.name), { ...chapter, links } satisfies SiteChapter)
+      }
+      const views = readProtocolViews()
+      writeFileSync(join(assetFolder, 'views.js'), views.map(({ script }) => script).join(';\n'))
+      write('contents', createContents(course, identity, exercises, hasTypes))
+      if (types !== null) {
+        write('typescript', types.compiler)
+        write('types', types.files)
+      } else if (hasEditor) write('names', extractCompletions())
+      // The chunk with the trace viewer.
+      write('studio', {
+        script: readViewerAsset('page.js'),
+        style: readViewerAsset('page.css'),
+        views,
+      } satisfies SiteViewer)
+      write('engine', engine)
+      if (hasEditor) {
+        const builtIns = listBuiltIns(runInNewContext('globalThis'))
+        write('compiler', {
+          typeScript: createTypeScriptScript(),
+          builtIns,
+          entryPoints: Object.keys(browserModules),
+        })
+        for (const name of ['LICENSE.txt', 'ThirdPartyNoticeText.txt'])
+          cpSync(findViewerAsset(`typescript/${name}`), join(assetFolder, `compiler-${name}`))
+      }
+      const page = readFileSync(join(assetFolder, 'page.js'), 'utf8')
+      const scripts = [
+        page,
+        readViewerAsset('page.js'),
+        engine,
+        types?.compiler ?? '',
+        ...figureScripts.values(),
+      ]
+      writeFileSync(join(assetFolder, 'page-licences.md'), extractLicenceNotices(scripts))
+      for (const [name, exercise] of exercises) write(getExerciseChunkName(name), exercise)
+    })
     return { hasTypes, warnings }
   } catch (error) {
     if (error instanceof UsageError || !('syscall' in (error as Error))) throw error
@@ -167,19 +160,15 @@ async function createSiteExercise(
   return { task, hints, afterwards, links, start: judge.start, taskLine, solution, judge }
 }
 
-/**
- * Removes a previous export.
- * @throws UsageError if the folder holds anything else.
- */
-function clearOutputFolder(folder: string, folderArgument: string): void {
+/** @throws UsageError if the folder holds anything but a previous export. */
+function prepareOutputFolder(folder: string, folderArgument: string): void {
   const page = join(folder, 'index.html')
   const isOurs = existsSync(page) && readFileSync(page, 'utf8').includes(`content="${generator}`)
   if (!isOurs && existsSync(folder) && readdirSync(folder).length > 0)
     throw new UsageError(
       `Expected --site to name a new folder, or one with a site that this command wrote, got '${folderArgument}', which has other files.`,
     )
-  rmSync(join(folder, ASSET_FOLDER), { recursive: true, force: true })
-  mkdirSync(join(folder, ASSET_FOLDER), { recursive: true })
+  mkdirSync(folder, { recursive: true })
 }
 
 function createContents(

@@ -1,13 +1,6 @@
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  writeFileSync,
-} from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
+import { writeFileAtomically, writeFolderAtomically } from '../../corpus/atomic-write.ts'
 import { isFolder } from '../../corpus/project.ts'
 import { resolvePackagePath } from '../../runner/package-paths.ts'
 import { fromKeys } from '../../simulator/data/collections.ts'
@@ -191,9 +184,11 @@ function copyPackage(folder: string): void {
   const manifest = JSON.parse(readFileSync(resolvePackagePath('package.json'), 'utf8'))
   for (const key of ['scripts', 'devDependencies', 'files']) delete manifest[key]
   writeFile(folder, 'package.json', `${JSON.stringify({ ...manifest, private: true }, null, 2)}\n`)
+  writeFile(folder, 'LICENSE', readFileSync(resolvePackagePath('LICENSE')))
   const filter = (path: string) => !path.endsWith('.map')
-  for (const name of ['LICENSE', 'dist'])
-    cpSync(resolvePackagePath(name), join(folder, name), { recursive: true, filter })
+  writeFolderAtomically(join(folder, 'dist'), 'the package', (copy) =>
+    cpSync(resolvePackagePath('dist'), copy, { recursive: true, filter }),
+  )
 }
 
 /** Returns the real paths of an exercise's solution files, each with the text to use instead. */
@@ -228,12 +223,12 @@ async function checkCopiedJudge(exercise: ExerciseFolder, grader: Grader): Promi
 function writeFile(folder: string, path: string, text: string | Uint8Array): void {
   try {
     mkdirSync(dirname(join(folder, path)), { recursive: true })
-    writeFileSync(join(folder, path), text)
   } catch (error) {
     throw new UsageError(
       `Expected --export to name a folder that can be written, got '${folder}': ${(error as Error).message}.`,
     )
   }
+  writeFileAtomically(join(folder, path), typeof text === 'string' ? text : [text], 'the course')
 }
 
 function quotesSolution(markdown: string, { solutions, start }: ExerciseFolder): boolean {

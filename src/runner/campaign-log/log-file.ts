@@ -1,7 +1,15 @@
 // The campaign log, which the command line calls the "ledger": an append-only JSON Lines file of
 // the seeds that `run --for` has tried on each scenario, and their results.
 
-import { appendFileSync, closeSync, fstatSync, fsyncSync, openSync, readSync } from 'node:fs'
+import {
+  appendFileSync,
+  closeSync,
+  fstatSync,
+  fsyncSync,
+  openSync,
+  readSync,
+  truncateSync,
+} from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { formatPath, projectFolder } from '../../corpus/project.ts'
@@ -207,7 +215,13 @@ export function appendEntries(path: string, entries: readonly LogEntry[]): void 
       readSync(file, start, 0, start.length, 0)
       if (createDecoder(start).encoding !== 'utf-8') throw new Error('it is not in UTF-8')
       const lines = entries.map((entry) => `${JSON.stringify({ format, ...entry })}\n`)
-      appendFileSync(file, (end.toString().endsWith('\n') ? '' : '\n') + lines.join(''))
+      try {
+        appendFileSync(file, (end.toString().endsWith('\n') ? '' : '\n') + lines.join(''))
+      } catch (error) {
+        // A full disk may have stored a part of a line.
+        if (fstatSync(file).size > size) truncateSync(path, size)
+        throw error
+      }
       fsyncSync(file)
     } finally {
       closeSync(file)

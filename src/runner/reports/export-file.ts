@@ -1,6 +1,4 @@
-import { createWriteStream } from 'node:fs'
-import { Readable } from 'node:stream'
-import { pipeline } from 'node:stream/promises'
+import { writeFileAtomically } from '../../corpus/atomic-write.ts'
 import { createSummaryDiagram } from '../../explore/diagram/summary-diagram.ts'
 import { renderDiagramSvg } from '../../explore/diagram/svg.ts'
 import { createTraceDiagram } from '../../explore/diagram/trace-diagram.ts'
@@ -59,38 +57,30 @@ function selectFormat(
  * @param onChunk called after each chunk is written
  * @throws UsageError if the file cannot be written.
  */
-export async function writeExport(
+export function writeExport(
   run: Run,
   target: ExportTarget,
   onChunk: () => void,
-): Promise<ExportTarget['format']> {
+): ExportTarget['format'] {
   const { path, summary } = target
   const format = selectFormat(run, target)
-  try {
-    const chunks = Readable.from(chunkLines(formats[format].lines(run, summary), onChunk), {
-      objectMode: true,
-    })
-    await pipeline(chunks, createWriteStream(path))
-    return format
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException
-    if (code === undefined || error instanceof UsageError) throw error
-    throw new UsageError(`Expected to write '${path}', but ${message}.`)
-  }
+  const chunks = chunkLines(formats[format].lines(run, summary), onChunk)
+  writeFileAtomically(path, chunks, 'the export')
+  return format
 }
 
 const CHUNK_LENGTH = 65_536
 
-function* chunkLines(lines: Iterable<string>, onChunk: () => void): Generator<string> {
+function* chunkLines(lines: Iterable<string>, onChunk: () => void): Generator<Uint8Array> {
   let chunk = ''
   for (const line of lines) {
     chunk += `${line}\n`
     if (chunk.length < CHUNK_LENGTH) continue
-    yield chunk
+    yield Buffer.from(chunk)
     onChunk()
     chunk = ''
   }
-  yield chunk
+  yield Buffer.from(chunk)
 }
 
 /** Formats all lines eagerly, so that errors are thrown before the file is opened. */

@@ -5,6 +5,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import type { Region } from '../../corpus/region/region.ts'
+import { interruptSignals } from '../../processes/interrupt-signals.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { mayStartThreads } from './first-thread.ts'
@@ -73,13 +74,14 @@ export function runOnMainThread<Task, Progress, Result>(
   return turn
 }
 
-/** A listener cannot run while this thread is busy, and would keep Ctrl-C from ending a loop. */
+/** A listener cannot run while this thread is busy, and would keep a signal from ending a loop. */
 async function withDefaultInterrupt<Result>(work: () => Promise<Result>): Promise<Result> {
-  const listeners = process.rawListeners('SIGINT') as NodeJS.SignalsListener[]
-  process.removeAllListeners('SIGINT')
+  const removed = interruptSignals.map((name) => ({ name, listeners: process.rawListeners(name) }))
+  for (const name of interruptSignals) process.removeAllListeners(name)
   try {
     return await work()
   } finally {
-    for (const listener of listeners) process.on('SIGINT', listener)
+    for (const { name, listeners } of removed)
+      for (const listener of listeners) process.on(name, listener as NodeJS.SignalsListener)
   }
 }

@@ -52,7 +52,6 @@ export const runContinuously: RunMode = async (
   const { engine, scenarios: codeVersions } = await computeCodeVersion(
     scenarios.map(({ file }) => file),
   )
-  session.handleSigterm()
   await session.begin(scenarios)
 
   const startTime = Date.now()

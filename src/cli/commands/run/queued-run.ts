@@ -36,7 +36,6 @@ export async function runOnQueue(
     wait: parseDurationMs(options.wait, '--wait'),
     session,
   })
-  session.handleSigterm()
   setMaxListeners(0, signal)
   /** Returns the argument of `replay`. */
   const keep = async (loaded: LoadedScenario, shrunk: FailureRecord) => {

@@ -159,11 +159,6 @@ export class RunSession {
     this.controller.abort(GAVE_UP)
   }
 
-  /** Treats SIGTERM, which job schedulers send, like Ctrl-C. */
-  handleSigterm(): void {
-    process.once('SIGTERM', () => this.controller.abort())
-  }
-
   /** Prints a message to standard error immediately, outside the report. */
   warn(text: string): void {
     this.progress.line.clear()

@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto'
 import { writeFileAtomically } from '../../../corpus/atomic-write.ts'
 import { formatCommand } from '../../../corpus/shell-command.ts'
 import { formatRunName } from '../../../explore/run-name.ts'
@@ -94,13 +93,13 @@ export const runShard: RunMode = async (
   }
   const lines = serializeShardResult(run, index, slices)
   if (path === null) for (const line of lines) process.stdout.write(line)
-  // Use a unique temporary file: a scheduler may start the same shard twice on one volume.
+  // A scheduler may start the same shard twice on one volume.
   else
     writeFileAtomically(
       path,
       lines.map((line) => Buffer.from(line)),
       'the part',
-      `${path}.${randomUUID()}.unfinished`,
+      { isShared: true },
     )
   session.printReport(
     `Shard ${index} of ${shards}: ${done} of ${pluralize(totalRuns, 'run')}, ${failed} failed${path === null ? '' : `, written to ${path}`}. For the verdict:\n  ${formatCommand('merge', 'part-*.jsonl')}`,

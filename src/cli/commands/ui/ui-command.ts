@@ -30,7 +30,6 @@ export async function uiCommand(name: string, options: UiCommandOptions): Promis
   const server = await openUiServer(parsePort(options.port))
   const stop = new AbortController()
   createInterruptSignal(stop)
-  process.once('SIGTERM', () => stop.abort())
   let shownSeed: number | null = null
   let next: RoundProcess | undefined
   try {
