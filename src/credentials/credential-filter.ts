@@ -1,7 +1,7 @@
 // The one filter for all that people read: reports, logs, errors and the pages without code. A
 // credential is recognized where it has a name, in the output itself, in the data of its run or in the
-// environment. Every other copy of such a value is then hidden too, since it may be printed without
-// its name.
+// environment. In a variable, it is also recognized by looking generated. Every other copy of such a
+// value is then hidden too, since it may be printed without its name.
 //
 // The filter is frozen: it gets no further name, encoding or route, because each is a guess that also
 // hides ordinary values. `docs/saved-failures.md` lists what it misses.
@@ -22,6 +22,7 @@ import {
   secretsSwitch,
   showSecretsVariable,
   showsSecrets,
+  variablesField,
   withCredentialCollector,
 } from '../simulator/trace/credentials.ts'
 import {
@@ -34,6 +35,7 @@ import {
 import { formatTcpData } from '../simulator/trace/packet-text.ts'
 import { CopyFinder } from './credential-copies.ts'
 import { bytesField, listTexts, type Path, replaceTexts } from './data-texts.ts'
+import { listGeneratedTokens, replayToken } from './generated-tokens.ts'
 
 secretsSwitch.isOn = () => process.env[showSecretsVariable] === '1'
 
@@ -69,6 +71,9 @@ export class CredentialFilter {
   /** Finds the credentials that have a name in some data. */
   learn(data: unknown): void {
     for (const [text, path] of listTexts(data)) {
+      if (path.at(-2) === variablesField)
+        for (const token of listGeneratedTokens({ [String(path.at(-1))]: text }))
+          this.credentials.add(token)
       if (isWholeCredential(text, path)) this.credentials.add(text)
       else if (path.at(-1) === '$method') this.collect(() => hideCredentialsInCode(text))
       else if (path.at(-1) !== bytesField) this.learnFromText(text)
@@ -112,6 +117,7 @@ export class CredentialFilter {
   private updateCopyFinder(): void {
     this.copyFinder.update(this.credentials)
     this.copyFinder.update(readEnvironmentCredentials().keys())
+    this.copyFinder.update(listGeneratedTokens(process.env))
   }
 
   private learnFromText(text: string): void {
@@ -138,7 +144,10 @@ export class CredentialFilter {
     if (copies.length + named.length === 0) return text
     const names = [...this.publicNames].map((name) => RegExp(escapePattern(name), 'g'))
     const isInName = createSpanTest(text, [sourceFile, ...names])
-    const isInCommand = createSpanTest(text, [RegExp(`${escapePattern(formatCommand())} .*`, 'g')])
+    const isInCommand = createSpanTest(text, [
+      RegExp(`${escapePattern(formatCommand())} .*`, 'g'),
+      replayToken,
+    ])
     const spans = [...copies.filter((span) => !isInName(span)), ...named]
     const namedByRange = new Map(
       named.map(({ start, end, credential }) => [`${start} ${end}`, credential]),

@@ -1,6 +1,7 @@
 // Notices a supervised program that can never start. `restartAfter` hides each of its crashes, so a
 // test whose other nodes tolerate its absence would pass without ever having run it.
 
+import { listGeneratedTokens } from '../credentials/generated-tokens.ts'
 import { cutMiddle } from '../simulator/data/format.ts'
 import { emitDiagnostic } from '../simulator/kernel/diagnostics.ts'
 import type { Micros } from '../simulator/kernel/time.ts'
@@ -75,8 +76,11 @@ export function describeFailure(proc: EmulatedProcess): string {
 /** A pass repeats no run from which the credential filter could learn the program's `env`. */
 function quoteOutput(output: string, { launch, host }: EmulatedProcess): string {
   let text = output
-  for (const [name, value] of Object.entries(getVariables(launch, host.id)))
-    if (isCredential(['settings', name]) && value && value.length >= credentialLengthMin)
-      text = text.replaceAll(value, () => describeSecret(value))
+  for (const variables of getVariables(launch, host.id)) {
+    const named = Object.entries(variables).filter(([name]) => isCredential(['settings', name]))
+    for (const value of [...named.map(([, each]) => each), ...listGeneratedTokens(variables)])
+      if (value && value.length >= credentialLengthMin)
+        text = text.replaceAll(value, () => describeSecret(value))
+  }
   return cutMiddle(text.replace(/\s+/g, ' ').trim(), errorLengthMax).replace(/\.$/, '')
 }

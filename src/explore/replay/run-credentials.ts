@@ -1,6 +1,6 @@
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
-import { noteCredentials } from '../../simulator/trace/credentials.ts'
+import { noteCredentials, variablesField } from '../../simulator/trace/credentials.ts'
 
 /**
  * Shows the credential filter, if one is collecting, the data of a run whose report is being written.
@@ -26,6 +26,6 @@ export function noteRun(scenario: Scenario, { plan, states, violations, trace }:
 export function listSettings({ nodes }: Scenario): object[] {
   return Object.entries(nodes).map(([id, spec]) => ({
     options: spec.options,
-    settings: spec.definition.getVariables?.(id),
+    settings: { [variablesField]: spec.definition.getVariables?.(id) },
   }))
 }

@@ -6,6 +6,7 @@ import { getOutput } from '../builtins/standard-streams.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { toBuffer } from '../sockets/packets.ts'
 import { createAbortError, createFileError, createInvalidArgTypeError } from '../system-error.ts'
+import { noteFileRead } from '../variables.ts'
 import type { IoSteps } from './io-steps.ts'
 import { metadataWrites } from './metadata-operations.ts'
 import { getOpenFiles, type Path, pathToString } from './open-files.ts'
@@ -129,6 +130,7 @@ function readFile(file: File, rawOptions?: FileOptions): IoSteps<Data> {
   return withOpenFile(file, 'r', options, function* (fd) {
     yield 'read'
     const bytes = getOpenFiles().read(fd, Infinity, -1)
+    noteFileRead(getOpenFiles().findPath(fd) ?? '', bytes)
     return options.encoding ? bytes.toString(options.encoding) : Buffer.from(bytes)
   })
 }

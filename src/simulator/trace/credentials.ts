@@ -25,6 +25,9 @@ export const placeholder = /^<(?:secret [\da-f]+|function|promise)>$/
 /** Too few to identify a value. */
 const checksumCount = 0x1000
 
+/** In the data that a collector learns from, this field has the environment variables of a program. */
+export const variablesField = '$variables'
+
 export const showSecretsVariable = 'LIGHTCONE_SHOW_SECRETS'
 
 export const hiddenValuesNote: string = `Values shown as <secret …> look like credentials. To see them, set ${showSecretsVariable}=1.`
