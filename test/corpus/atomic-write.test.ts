@@ -1,6 +1,8 @@
 import { spawn, spawnSync } from 'node:child_process'
 import {
+  chmodSync,
   existsSync,
+  lstatSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -14,7 +16,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { requireWritable, writeFileAtomically } from '../../src/corpus/atomic-write.ts'
+import {
+  requireWritable,
+  writeFileAtomically,
+  writeFolderAtomically,
+} from '../../src/corpus/atomic-write.ts'
 
 let folder: string
 let path: string
@@ -130,6 +136,25 @@ describe('writeFileAtomically', () => {
     expect(readdirSync(folder)).toEqual(['kept'])
   })
 
+  it('keeps a symbolic link, and the permissions of its file', { tags: 'posix' }, () => {
+    const link = join(folder, 'link')
+    symlinkSync('kept', link)
+    writeFileAtomically(link, 'first', 'it')
+    chmodSync(path, 0o660)
+    writeFileAtomically(link, 'second', 'it')
+    expect(lstatSync(link).isSymbolicLink()).toBe(true)
+    expect(readFileSync(path, 'utf8')).toBe('second')
+    expect(statSync(path).mode & 0o777).toBe(0o660)
+  })
+
+  it('writes into a FIFO', { tags: 'posix' }, async () => {
+    spawnSync('mkfifo', [path])
+    const reader = spawn('cat', [path])
+    writeFileAtomically(path, 'through', 'it')
+    expect(statSync(path).isFIFO()).toBe(true)
+    expect((await reader.stdout.toArray()).join('')).toBe('through')
+  })
+
   it('does not replace a folder', () => {
     mkdirSync(path)
     expect(() => writeFileAtomically(path, chunks(1, 9), 'it')).toThrow(
@@ -137,6 +162,19 @@ describe('writeFileAtomically', () => {
     )
     expect(readdirSync(folder)).toEqual(['kept'])
   })
+})
+
+it('a folder is replaced only once all of the new one is written', () => {
+  const write = (...names: string[]) =>
+    writeFolderAtomically(path, 'it', (target) => {
+      for (const name of names) writeFileSync(join(target, name), '')
+    })
+  write('first')
+  expect(() => write('second', 'no/where')).toThrow(/^Expected to save it in .*ENOENT/)
+  expect(readdirSync(path)).toEqual(['first'])
+  expect(readdirSync(folder)).toEqual(['kept'])
+  write('third')
+  expect(readdirSync(path)).toEqual(['third'])
 })
 
 describe('requireWritable', () => {

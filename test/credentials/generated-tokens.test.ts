@@ -63,19 +63,19 @@ describe('a generated token', () => {
 
   const [digits, lower] = ['0123456789', 'abcdefghijklmnopqrstuvwxyz']
   const upper = lower.toUpperCase()
-  const count = Number(process.env.TOKEN_COUNT ?? 200)
+  const count = 1_000
 
   // The most that may be missed, in percent, of the tokens with 16, 20, 24, 32 and 40 characters.
   it.each([
-    ['hex', `${digits}abcdef`, [1, 1, 0, 0, 0]],
-    ['base32', `${upper}234567`, [100, 100, 100, 100, 100]],
-    ['base36', digits + lower, [100, 100, 100, 100, 100]],
-    ['base62', digits + lower + upper, [100, 100, 100, 100, 100]],
-    ['base64', `${digits + lower + upper}+/`, [100, 100, 100, 100, 100]],
-    ['base64url', `${digits + lower + upper}-_`, [100, 100, 100, 100, 100]],
-    ['letters', lower + upper, [100, 100, 100, 100, 100]],
-    ['small letters', lower, [100, 100, 100, 100, 100]],
-  ])('in %s is rarely missed', (name, alphabet, percentsMax) => {
+    ['hex', `${digits}abcdef`, [0.5, 0.1, 0.1, 0, 0]],
+    ['base32', `${upper}234567`, [4, 2, 2, 1, 0.5]],
+    ['base36', digits + lower, [2, 1, 1, 0.5, 0.5]],
+    ['base62', digits + lower + upper, [2, 1, 1, 0.5, 0.5]],
+    ['base64', `${digits + lower + upper}+/`, [2, 1, 1, 0.5, 0.5]],
+    ['base64url', `${digits + lower + upper}-_`, [2, 1, 1, 0.5, 0.5]],
+    ['letters', lower + upper, [7, 4, 4, 1, 1]],
+    ['small letters', lower, [18, 12, 14, 6, 5]],
+  ])('in %s is rarely missed', { tags: 'slow' }, (_, alphabet, percentsMax) => {
     const percents = [16, 20, 24, 32, 40].map((length) => {
       const missed = Array.from({ length: count }, (_, index) => {
         const bytes = createHash('shake256', { outputLength: 2 * length })
@@ -88,7 +88,6 @@ describe('a generated token', () => {
       }).filter((token) => find(token).join('').length < 0.75 * length)
       return (100 * missed.length) / count
     })
-    if (process.env.TOKEN_COUNT) process.stderr.write(`${name}: ${percents.join(' ')}\n`)
     for (const [index, percent] of percents.entries())
       expect(percent).toBeLessThanOrEqual(percentsMax[index]!)
   })
@@ -159,7 +158,9 @@ describe('what stays readable', () => {
 
   it('includes the temporary folder, wherever it is', ({ onTestFinished }) => {
     vi.stubEnv('TMPDIR', `/scratch/${key}`).stubEnv('TEMP', `/scratch/${key}`)
-    onTestFinished(() => void vi.unstubAllEnvs())
+    onTestFinished(() => {
+      vi.unstubAllEnvs()
+    })
     expect(listGeneratedTokens({ TMPDIR: tmpdir(), JOB: key })).toEqual([])
   })
 })

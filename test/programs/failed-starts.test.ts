@@ -65,10 +65,13 @@ it('there is no warning in a run with a fault, or in one that is cut short', () 
   expect(listWarnings('throw 1', { events: 2 })).toEqual([])
 })
 
-it("the warning hides the credentials of the program's env", () => {
-  const env = { BOT_TOKEN: 'blue-Heron-42', HOST: 'chat' }
+it.each([
+  ['BOT_TOKEN', 'blue-Heron-42'],
+  ['BOT', 'x7Qk2LmZp09RtVb3'],
+])("the warning hides %s of the program's env", (name, value) => {
+  const env = { [name]: value, HOST: 'chat' }
   const [{ message }] = listWarnings(
-    `throw new Error(process.env.HOST + '/bot' + process.env.BOT_TOKEN)`,
+    `throw new Error(process.env.HOST + '/bot' + process.env.${name})`,
     {},
     { env },
   )

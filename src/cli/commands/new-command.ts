@@ -72,7 +72,7 @@ export async function newCommand(
     )
   try {
     if (!existsSync(folder)) mkdirSync(folder)
-    if (program !== null) writeFileAtomically(program.path, program.source, 'the program')
+    if (program !== null) writeFileAtomically(program.path, [program.source], 'the program')
     const source =
       program?.scenario ?? readFileSync(join(templates, `${template}.${templateExtension}`), 'utf8')
     writeFileAtomically(protocol, source, 'the template')

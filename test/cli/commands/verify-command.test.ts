@@ -298,7 +298,7 @@ describe('lightcone verify', () => {
       },
     )
     expect(stableFields(further.out)).toMatchObject({ verdict: 'undecided', exhausted: 'states' })
-    expect(further.code).toBe(2)
+    expect(further.code).toBe(64)
     expect(further.err).toMatch(
       /^Expected to save the search in 'room\.kept', but the file size limit was reached after \d+ bytes \(EFBIG: .*\); the previous file is unchanged\. Free enough space for .*\n$/,
     )
@@ -311,6 +311,14 @@ describe('lightcone verify', () => {
       /Expected --checkpoint to name a file, got 'odd', which is a folder/,
     )
     expect(nowhere.code).toBe(64)
+  })
+
+  it('checkpoints on SIGTERM', { tags: ['slow', 'posix'] }, async () => {
+    const stopped = await command.run(['verify', 'odd/telling.ts', '--checkpoint', 'ended.kept'], {
+      onStderr: (kill) => setTimeout(() => kill('SIGTERM'), 500),
+    })
+    expect(stopped.code).toBe(130)
+    expect(stopped.err).toContain('verify --resume ended.kept')
   })
 
   it('checkpoints on Ctrl-C, and refuses to resume if the code has changed', {

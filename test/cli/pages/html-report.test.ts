@@ -54,9 +54,7 @@ describe('--report', () => {
       'no/where/run.html',
     ])
     expect(code).toBe(64)
-    expect(err).toMatch(
-      /^Expected --report to name a file that can be written, got '.*no.where.run\.html': ENOENT/,
-    )
+    expect(err).toMatch(/^Expected to save the report in '.*no.where.run\.html', but .*ENOENT/)
   })
 
   it('run shows the first failing seed, shrunk and explained', { tags: 'slow' }, async () => {

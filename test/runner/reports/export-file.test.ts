@@ -185,6 +185,6 @@ describe('a file that cannot be written', () => {
     const { code, err } = await command.run(['replay', 'ball.ts', '--seed', '1', '--export', path])
     expect(code).toBe(64)
     // The error code depends on the system.
-    expect(err).toMatch(new RegExp(`Expected to write '${path}', but E[A-Z]+`))
+    expect(err).toMatch(new RegExp(`Expected to save the export in '${path}', but .*\\(E[A-Z]+`))
   })
 })
