@@ -93,6 +93,12 @@ export function writeFolderAtomically(
   }
 }
 
+/** Removes the file that a write would replace, and so neither a symbolic link nor a device. */
+export function removeReplacedFile(path: string): void {
+  const target = findReplacedFile(path)
+  if (target !== null) fs.rmSync(target, { force: true })
+}
+
 /** Follows symbolic links, also to a file that does not exist yet; `null` for a direct write. */
 function findReplacedFile(path: string): string | null {
   const stats = fs.statSync(path, { throwIfNoEntry: false })

@@ -258,3 +258,9 @@ it('an error is copied with its class and cycles, and only if it has a credentia
   expect(hidden.request.owner).toBe(hidden)
   expect(inspect(hidden)).not.toContain('zq-123456')
 })
+
+it('a replay token stays whole, even if it encodes a credential', () => {
+  const password = 'x7Qk2LmZp09RtVb3'
+  const command = `LIGHTCONE_REPLAY=lc1_WyIw${Buffer.from(password).toString('base64url')} npm test`
+  expect(hide({ password, command }).command).toBe(command)
+})

@@ -127,7 +127,7 @@ export function addDebugCommands(program: Command): void {
     .option('--time <time>', 'time limit for the search, such as 30s')
     .option(
       '--checkpoint <file>',
-      'save the search every minute, on Ctrl-C and when a bound is reached',
+      'save the search every minute, on Ctrl-C or SIGTERM, and when a bound is reached',
     )
     .option('--resume <file>', 'resume from a checkpoint, optionally with larger bounds')
     .option('--budget <time>', 'as for explain')

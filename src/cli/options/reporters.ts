@@ -1,5 +1,6 @@
-import { mkdirSync, rmSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { removeReplacedFile } from '../../corpus/atomic-write.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { parseName } from '../../simulator/kernel/nearest.ts'
 import { requireOutputFile } from './output-file.ts'
@@ -58,5 +59,5 @@ function prepareOutputFile(path: string): void {
   }
   requireOutputFile(path, '--output-file', 'XML')
   // An earlier report must not outlive a run that is killed.
-  rmSync(path, { force: true })
+  removeReplacedFile(path)
 }

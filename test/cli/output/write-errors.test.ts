@@ -56,22 +56,40 @@ describe('an output file', { tags: ['slow', 'posix'] }, () => {
   it.each([
     ['r.html', 'run clock.mjs --report r.html'],
     ['r.jsonl', 'replay clock.mjs --seed 1 --export r.jsonl'],
-    ['r.xml', 'run clock.mjs --reporter junit --output-file r.xml'],
   ])('such as %s is unchanged after a failed write', (path, args) => {
-    command.write(path, '<?xml?>')
+    command.write(path, 'earlier')
     const { status, stderr } = runShell(`ulimit -f 0; lightcone ${args}`)
     expect(stderr).toMatch(/^Expected to save .*the previous file is unchanged.*\n$/)
     expect(status).toBe(64)
-    expect(String(command.read(path))).toBe('<?xml?>')
+    expect(String(command.read(path))).toBe('earlier')
     expect(readdirSync(command.folder).toSorted()).toEqual(['clock.mjs', path])
   })
 
+  it('of JUnit is absent after a failed write, although the error would fit', () => {
+    command.write('clock.mjs', scenario.replace('is early', 'early '.repeat(500)))
+    const { status, stderr } = runShell(
+      'export LIMIT=5; ulimit -f 2; lightcone run clock.mjs --no-corpus --reporter junit --output-file r.xml',
+    )
+    expect([status, stderr]).toEqual([64, expect.stringContaining('no file was written')])
+    expect(readdirSync(command.folder)).toEqual(['clock.mjs'])
+  })
+
+  it('of JUnit may be a symbolic link', () => {
+    command.write('kept.xml', '<?xml?>')
+    runShell('ln -s kept.xml r.xml; lightcone run clock.mjs --reporter junit --output-file r.xml')
+    expect(String(command.read('kept.xml'))).toContain('<testcase')
+  })
+
   it('such as the campaign log keeps only whole lines', () => {
-    const padding = '\n'.repeat(500)
-    command.write('ledger.jsonl', padding)
-    const { status } = runShell('ulimit -f 1; lightcone run clock.mjs --for 1s')
-    expect(status).toBe(64)
-    expect(String(command.read('ledger.jsonl'))).toMatch(/\n$/)
+    const module = new URL('../../../src/runner/campaign-log/log-file.ts', import.meta.url)
+    command.write('ledger.jsonl', '{}\n')
+    command.write(
+      'append.mjs',
+      `import { appendEntries } from '${module}'
+      appendEntries('ledger.jsonl', [{ scenario: 'long'.repeat(500) }])`,
+    )
+    expect(runShell('ulimit -f 1; "$node" append.mjs').stderr).toContain('EFBIG')
+    expect(String(command.read('ledger.jsonl'))).toBe('{}\n')
   })
 
   it('may be standard output, also if that is a file', () => {
