@@ -35,11 +35,12 @@ import {
 import { formatTcpData } from '../simulator/trace/packet-text.ts'
 import { CopyFinder } from './credential-copies.ts'
 import { bytesField, listTexts, type Path, replaceTexts } from './data-texts.ts'
-import { listGeneratedTokens, replayToken } from './generated-tokens.ts'
+import { listGeneratedTokens } from './generated-tokens.ts'
 
 secretsSwitch.isOn = () => process.env[showSecretsVariable] === '1'
 
 const sourceFile = /(?<![\w./-])[\w./-]+\.[cm]?[jt]sx?\b/g
+const replayToken = /\blc1_[\w-]+/g
 
 export class CredentialFilter {
   /** The values found so far. */

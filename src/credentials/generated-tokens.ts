@@ -10,9 +10,6 @@ import { decodePercents } from '../simulator/trace/named-credentials.ts'
 const lengthMin = 16
 const unusualShareMin = 0.35
 
-const ownVariable = /^LIGHTCONE_/
-
-export const replayToken = /\blc1_[\w-]+/g
 const host = /:\/\/(?![^/\s]*@)[\w.-]+|(?<![\w./+-])(?:[a-z\d-]+\.)+[a-z]{2,}(?![\w.+-])/g
 /** A path that starts elsewhere may be that of a URL, as in `/hooks/<token>`. */
 const filePath =
@@ -28,24 +25,21 @@ const word = /(?<![A-Za-z\d])(?:([A-Za-z][a-z]{3,14})|v\d+)(?![A-Za-z\d])/g
 const usualPair =
   /[aeiouy][^\djqxz]|[^\djqxz][aeiouy]|[bcdfgpt][lrs]|[cgpstw]h|[lnrs][cdgkmpst]|[cpx]t|ck|m[bp]|db|js|qu|ex|je|iz|ze|(.)\1|\d\d/i
 
+const isOwnVariable = ([name]: [string, unknown]) => name.startsWith('LIGHTCONE_')
+
 /** Lists the generated tokens of some variables, except those that lightcone must print. */
 export function listGeneratedTokens(variables: object): string[] {
   const tokens = Object.values(variables).flatMap((value) => findTokens(String(value)))
   if (tokens.length === 0) return []
   // Another variable may repeat our own value, as `GITHUB_SHA` may a seed, or the name of a folder.
-  const own = Object.entries({ ...process.env, ...variables }).filter(([name]) =>
-    ownVariable.test(name),
-  )
-  const readable = [process.cwd(), tmpdir(), ...own.map(([, value]) => value)].join()
+  const own = Object.entries({ ...process.env, ...variables }).filter(isOwnVariable)
+  const readable = [process.cwd(), tmpdir(), ...own].join()
   return tokens.filter((token) => !readable.includes(token))
 }
 
 function findTokens(value: string): string[] {
   if (value.length < lengthMin) return []
-  const text = decodePercents(value)
-    .replace(filePath, ' ')
-    .replace(host, ' ')
-    .replace(replayToken, ' ')
+  const text = decodePercents(value).replace(filePath, ' ').replace(host, ' ')
   const rest = text
     .replace(uuid, ' ')
     .replace(word, (_, letters) => (letters && isRandom(letters) ? letters : ' '))

@@ -1,6 +1,6 @@
+import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { tmpdir } from 'node:os'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { listGeneratedTokens } from '../../src/credentials/generated-tokens.ts'
 
 const find = (value: string) => listGeneratedTokens({ VALUE: value })
@@ -147,7 +147,7 @@ describe('what stays readable', () => {
     // npm
     'npm/11.6.2 node/v26.15.1 linux x64 workspaces/false ci/github-actions',
     `/home/ann/.npm/_npx/${hex.slice(0, 16)}/node_modules/.bin:/usr/local/bin`,
-    `LIGHTCONE_REPLAY=lc1_${key} vitest run --reporter=junit`,
+    'tsc -p tsconfig.json && vitest run --reporter=junit',
   ])('includes %s', (value) => {
     expect(find(value)).toEqual([])
   })
@@ -156,11 +156,10 @@ describe('what stays readable', () => {
     expect(listGeneratedTokens({ LIGHTCONE_SEED: hex, GITHUB_SHA: hex, ID: key })).toEqual([key])
   })
 
-  it('includes the temporary folder, wherever it is', ({ onTestFinished }) => {
-    vi.stubEnv('TMPDIR', `/scratch/${key}`).stubEnv('TEMP', `/scratch/${key}`)
-    onTestFinished(() => {
-      vi.unstubAllEnvs()
-    })
-    expect(listGeneratedTokens({ TMPDIR: tmpdir(), JOB: key })).toEqual([])
+  it('includes the temporary folder, wherever it is', { tags: 'slow' }, () => {
+    const module = new URL('../../src/credentials/generated-tokens.ts', import.meta.url)
+    const code = `import('${module}').then((it) => console.log(...it.listGeneratedTokens(process.env)))`
+    const env = { TMPDIR: `/scratch/${key}`, TEMP: `/scratch/${key}`, JOB: key, ID: hex }
+    expect(execFileSync(process.execPath, ['-e', code], { env, encoding: 'utf8' })).toBe(`${hex}\n`)
   })
 })

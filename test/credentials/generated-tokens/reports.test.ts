@@ -2,7 +2,7 @@ import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { VitestProject } from '../corpus/vitest-project.ts'
+import { VitestProject } from '../../corpus/vitest-project.ts'
 
 /** Made up. */
 const value = 'madeUp7Qx41LmZp09RtVb3'
