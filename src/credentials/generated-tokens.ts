@@ -1,7 +1,7 @@
 // Finds the tokens of a variable that a machine has generated, and that may be secrets under any name.
 //
 // People write words, so most neighbouring characters of a name could be those of a word or a number.
-// In a random token, many could not: 1 of the 16 pairs in `paymentsQueue2025` is unusual, and nearly all
+// In a random token, many could not: 1 of the 16 pairs in `paymentsQueue2025` is unusual, and most
 // in `x7Qk2LmZp09RtVb3`. Hosts and the paths of files are skipped, whatever they contain.
 
 import { tmpdir } from 'node:os'
@@ -13,7 +13,7 @@ const unusualShareMin = 0.35
 const host = /:\/\/(?![^/\s]*@)[\w.-]+|(?<![\w./+-])(?:[a-z\d-]+\.)+[a-z]{2,}(?![\w.+-])/g
 /** A path that starts elsewhere may be that of a URL, as in `/hooks/<token>`. */
 const filePath =
-  /(?<![\w/+.-])(?:file:\/\/|[A-Za-z]:\\|[A-Z]:\/|(?:~|\.\.?)[\\/]|\/(?:__w|Users|app|builds|data|etc|github|home|mnt|nix|opt|private|root|run|srv|tmp|usr|var|workspace)\/)[^\s"';,]*/g
+  /(?<![\w/+.-])(?:file:\/\/|[A-Za-z]:\\|[A-Z]:\/|(?:~|\.\.?)[\\/]|\/(?:__w|Users|app|builds|data|etc|github|home|mnt|nix|opt|private|root|run|srv|tmp|usr|var|workspace)\/)[^\s"';,?]*/g
 
 const uuid = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/gi
 const hex = /^(?!\d+$)(?:0x)?[\da-f]+$/i

@@ -79,7 +79,7 @@ describe('lightcone new', () => {
   it('reports an unwritable folder', async () => {
     project.write('scenarios', 'This is no folder.')
     const { code, err } = await project.run(['new', 'lock'])
-    expect([code, err]).toEqual([64, expect.stringContaining('Go to a folder of your own.')])
+    expect([code, err]).toEqual([64, expect.stringContaining('no file was written')])
   })
 
   it.each([
