@@ -96,6 +96,8 @@ export class FailurePublisher {
   /** Repeats the failing run, from which the filter learns. */
   recordFailure(plan: Plan, property: string, source: FailureSource): RecordedFailure {
     const { scenario, cache, filter } = this
+    // A seed may come from a variable, such as the hash of a commit.
+    filter.addPublicNames(scenario, plan.seed)
     return this.loopLimit.calibrate(() =>
       filter.collect(() => recordFailure(scenario, plan, property, source, cache)),
     )

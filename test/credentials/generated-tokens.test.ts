@@ -248,6 +248,8 @@ describe('a generated value', { tags: 'slow' }, () => {
   })
 
   it('that is the seed stays readable', () => {
-    expect(run('seed', { KEY: value })).toContain(`seed: '${value}'`)
+    const report = run('seed', { KEY: value })
+    expect(report).toContain(`Seed ${value} fails`)
+    expect(report).not.toContain('<secret')
   })
 })
