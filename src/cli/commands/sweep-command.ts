@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs'
+import { writeFileAtomically } from '../../corpus/atomic-write.ts'
 import { type Batch, mergeBatches, withoutMetrics } from '../../explore/batch.ts'
 import { hasFewSeeds } from '../../explore/idle-checks.ts'
 import { formatRunName } from '../../explore/run-name.ts'
@@ -140,13 +140,14 @@ export async function sweepCommand(name: string, options: SweepCommandOptions): 
   for (const diagnostic of diagnostics) console.error(formatDiagnostic(diagnostic))
   const charts = createSweepCharts(points, sweepParameters, metricNames, statistic)
   if (options.export !== undefined) {
-    writeOutputFile(options.export, renderChartsSvg(charts))
+    writeFileAtomically(options.export, renderChartsSvg(charts), 'the charts')
     console.error(`Charts: ${options.export}`)
   }
   if (options.report !== undefined) {
-    writeOutputFile(
+    writeFileAtomically(
       options.report,
       renderSweepHtml(loaded.scenario.title, charts, tables.join('\n')),
+      'the report',
     )
     console.error(formatReportLink(options.report))
   }
@@ -269,13 +270,4 @@ function formatTables(
     '',
   ])
   return [...tables, 'Each figure is computed for each seed, and then averaged.']
-}
-
-/** @throws UsageError when the file can't be written. */
-function writeOutputFile(path: string, text: string): void {
-  try {
-    writeFileSync(path, text)
-  } catch (error) {
-    throw new UsageError(`Expected to write '${path}', but ${(error as Error).message}.`)
-  }
 }
