@@ -133,6 +133,13 @@ export interface SimulatedOptions<Operation = unknown, Drawn = Parameters>
    * @defaultValue true
    */
   readonly deepHash?: boolean
+  /**
+   * More packages whose native addons inline nodes may call. They run outside the simulation, so
+   * list only addons that compute a result from their arguments, and use no files or sockets. An
+   * addon outside `node_modules` has the name of its file. Each `program` has its own list.
+   * @defaultValue none
+   */
+  readonly addons?: readonly string[]
 }
 
 /** `scenario` checks these options once the nodes are known. */
@@ -181,6 +188,7 @@ export const simulatedShape: is.Shape<SimulatedOptions> = {
   ...corpusChecks,
   ...reportChecks,
   deepHash: is.boolean(),
+  addons: is.list(is.string()),
 }
 
 const checkFields = is.options<SimulatedOptions>(

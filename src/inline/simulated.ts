@@ -13,12 +13,14 @@ import { requireAwaited } from './checks/unawaited-call.ts'
 import { muteIfReplaying } from './debugged-test.ts'
 import { type FakeDiscoveries, restartOnDiscovery } from './fakes/fake-discoveries.ts'
 import { enterOuterProperty } from './generated/outer-property.ts'
+import { allowAddons } from './globals/addons.ts'
 import { InlineCampaign, type SimulatedResult } from './inline-campaign.ts'
 import { type InlineParts, InlineScenario, type SuiteHooks } from './inline-scenario.ts'
 import { jestFile } from './jest/jest-state.ts'
 import { findJobChannel } from './jobs/job-messages.ts'
 import { serveRuns } from './jobs/job-server.ts'
 import { readJobSettings } from './jobs/job-settings.ts'
+import { callingFiles } from './real-sockets/exit-listeners.ts'
 import { enterHermeticModeByDefault } from './real-sockets/opt-out.ts'
 import { findCurrentNode } from './run/incarnation.ts'
 import { FailureFiles } from './saved/failure-files.ts'
@@ -82,7 +84,7 @@ export function simulateVariants(
   if (caller !== null) throw caller.run.refuse(new UsageError('simulated() cannot be nested.'))
   const { seeds, seed, plan, replay, corpus, save, budget, full, deepHash, fails, ...rest } =
     options
-  const { for: _, shard, jobs, keepGoing, ...ofTest } = rest
+  const { for: _, shard, jobs, keepGoing, addons, ...ofTest } = rest
   const { swarm, operations, messageType, faults = [], until = seconds(60), ...parts } = ofTest
   const call = jestFile?.nameCurrentCall() ?? nameCurrentCall()
   const files = new FailureFiles(call?.file ?? findCallerFile(), options, call)
@@ -90,14 +92,17 @@ export function simulateVariants(
     files.hasTitle || (save !== true && typeof corpus !== 'string'),
     "simulated() cannot tell which test called it, and so cannot save failures. Add the option title: '…'.",
   )
+  const userFiles = listUserFiles(call?.file)
+  for (const file of userFiles) callingFiles.add(file)
   // A suite catches the errors of an adapter on purpose, and checks them against its model.
-  const testFiles = vary ? null : listUserFiles(call?.file)
+  const testFiles = vary ? null : userFiles
   const outerProperty = enterOuterProperty(call?.name, files.name)
   const jobSettings = readJobSettings(jobs, outerProperty !== undefined)
   const jobChannel = findJobChannel()
   if (call === null) jobChannel?.quit('simulated() is also called outside the test')
   if (!jobChannel) registerCall(files, options.diagnostics)
   function* runTest(discoveries: FakeDiscoveries): PausingSequence<SimulatedResult> {
+    allowAddons(addons)
     const getParts = (parameters: Parameters) => ({
       ...parts,
       title: files.title,

@@ -11,6 +11,10 @@ import {
 /** For polling loops, in which a deep stack trace costs far more than an iteration. */
 const shallowStackLimit = 14
 
+/** The frames of test runners, and of the compilers that they load, have these paths. */
+export const toolFiles =
+  /\/node_modules\/(?:@?vitest|vite|tinypool|@?jest|jest-[\w-]+|mocha|ava|tsx|@babel\/register)\//
+
 /** A stack trace that is formatted only when `stack` is read. */
 export interface CapturedStack {
   readonly stack?: string

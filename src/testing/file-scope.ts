@@ -35,8 +35,11 @@ export function closeFileScope(): void {
   Reflect.deleteProperty(globalThis, scopeKey)
 }
 
-const hasDroppedTimers = (scope: FileScope) =>
-  scope.hasEnded && scope.leaveHermeticMode !== undefined
+/** Is called as a timer is set. Each time that it is due, the result says whether to drop it. */
+export type TimerWatcher = () => (isReferencedTimeout: boolean) => boolean
+
+const watchScope = (scope: FileScope | undefined) => () =>
+  scope?.hasEnded === true && scope.leaveHermeticMode !== undefined
 
 let areModulesWrapped = false
 
@@ -45,49 +48,50 @@ export function scopeTimerModules(): void {
   if (areModulesWrapped) return
   areModulesWrapped = true
   scopeTimers(timers, findFileScope)
-  timerPromises.setTimeout = new Proxy(timerPromises.setTimeout, {
-    apply: (original, self, args) =>
-      scopePromise(Reflect.apply(original, self, args), findFileScope()),
-  })
-  timerPromises.setInterval = new Proxy(timerPromises.setInterval, {
-    apply(original, self, args) {
-      const scope = findFileScope()
-      const ticks: AsyncIterator<unknown> = Reflect.apply(original, self, args)
-      const next = ticks.next.bind(ticks)
-      return Object.assign(ticks, {
-        next: () => scopePromise(next(), scope, () => ticks.return!()),
-      })
-    },
-  })
+  watchTimerPromises(() => watchScope(findFileScope()))
   syncBuiltinESMExports()
-}
-
-/** Never settles if the timer is dropped. `onDropped` then clears it. */
-async function scopePromise(
-  elapsed: Promise<unknown>,
-  scope: FileScope | undefined,
-  onDropped?: () => unknown,
-): Promise<unknown> {
-  const value = await elapsed
-  if (scope === undefined || !hasDroppedTimers(scope)) return value
-  await onDropped?.()
-  return new Promise(() => {})
 }
 
 /** Wraps `setTimeout` and `setInterval` of `owner`, whose timers belong to `findScope()`. */
 export function scopeTimers(owner: object, findScope: () => FileScope | undefined): void {
-  const handler: ProxyHandler<typeof setTimeout> = {
+  watchTimers(owner, () => watchScope(findScope()))
+}
+
+/** The promise of a dropped timer never settles. */
+export function watchTimerPromises(watch: TimerWatcher): void {
+  const never = () => new Promise(() => {})
+  timerPromises.setTimeout = new Proxy(timerPromises.setTimeout, {
     apply(original, self, args) {
-      const scope = findScope()
+      const isDropped = watch()
+      const elapsed: Promise<unknown> = Reflect.apply(original, self, args)
+      return elapsed.then((value) => (isDropped(args[2]?.ref !== false) ? never() : value))
+    },
+  })
+  timerPromises.setInterval = new Proxy(timerPromises.setInterval, {
+    apply(original, self, args) {
+      const isDropped = watch()
+      const ticks: AsyncIterator<unknown> = Reflect.apply(original, self, args)
+      const next = ticks.next.bind(ticks)
+      return Object.assign(ticks, {
+        next: () => next().then((tick) => (isDropped(false) ? ticks.return!().then(never) : tick)),
+      })
+    },
+  })
+}
+
+/** A dropped timer is cleared, and so also ignores `refresh`. */
+export function watchTimers(owner: object, watch: TimerWatcher): void {
+  for (const name of ['setTimeout', 'setInterval']) {
+    const apply: ProxyHandler<typeof setTimeout>['apply'] = (original, self, args) => {
+      const isDropped = watch()
       const [callback] = args
-      if (scope !== undefined && typeof callback === 'function')
+      if (typeof callback === 'function')
         args[0] = function (this: NodeJS.Timeout, ...values: unknown[]) {
-          if (hasDroppedTimers(scope)) realClearTimeout(this)
+          if (isDropped(name === 'setTimeout' && this.hasRef())) realClearTimeout(this)
           else callback.apply(this, values)
         }
       return Reflect.apply(original, self, args)
-    },
+    }
+    Reflect.set(owner, name, new Proxy(Reflect.get(owner, name), { apply }))
   }
-  for (const name of ['setTimeout', 'setInterval'])
-    Reflect.set(owner, name, new Proxy(Reflect.get(owner, name), handler))
 }

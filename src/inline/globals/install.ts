@@ -3,6 +3,7 @@ import { installContentDecoders } from '../../programs/describe/content-decoders
 import { createRuntimeError } from '../../simulator/kernel/runtimes.ts'
 import { observeAssertionErrors } from '../checks/hidden-failures.ts'
 import { jestFile, refuseJestSandbox } from '../jest/jest-state.ts'
+import { watchBackgroundTimers } from '../real-sockets/background-timers.ts'
 import { guardLookups } from '../real-sockets/lookup-guard.ts'
 import { guardThreads } from '../real-sockets/thread-guard.ts'
 import { guardRealSockets } from '../real-sockets/write-guard.ts'
@@ -15,6 +16,7 @@ import { wrapPolling } from '../vitest/polling.ts'
 import { refuseSnapshotFiles } from '../vitest/snapshots.ts'
 import { wrapTestContexts } from '../vitest/test-context.ts'
 import { findVitestExports } from '../vitest/vitest-state.ts'
+import { guardAddons } from './addons.ts'
 import { wrapAssertions } from './assertions.ts'
 import { wrapBlobStreams } from './blob-streams.ts'
 import { refuseBrowserApis } from './browser-apis.ts'
@@ -43,6 +45,7 @@ export function installGlobals(): void {
   const runtimeError = createRuntimeError(process.versions, 'inline tests')
   if (runtimeError !== null) throw runtimeError
   refuseJestSandbox()
+  watchBackgroundTimers()
   wrapTimers()
   wrapClocks()
   wrapFakeTimers()
@@ -63,6 +66,7 @@ export function installGlobals(): void {
   refuseBrowserApis()
   wrapFiles()
   wrapNativeIo()
+  guardAddons()
   wrapSqlite()
   wrapCompression()
   wrapBlobStreams()

@@ -4,6 +4,7 @@
 
 import { ChildProcess } from 'node:child_process'
 import { constants, WriteStream } from 'node:fs'
+import { findExitListener, openNullDevice } from '../real-sockets/exit-listeners.ts'
 import { findLeftoverCode } from '../real-sockets/leftover-code.ts'
 import { listActiveHandles } from '../real-sockets/node-internals.ts'
 import { type Incarnation, programAdvice, realWorldAdvice } from '../run/incarnation.ts'
@@ -17,6 +18,7 @@ import { wrap } from './wrappers.ts'
 const fileAction = 'used a real file'
 const spawnAction = 'started a real process'
 const readers = /^(access|close|exists|get|internalModule|legacyMain|read|realpath|[fl]?stat)/
+const descriptorWriters = /^write(Buffer|String)/
 const openers = new Set(['open', 'openFileHandle', 'readFileUtf8'])
 const writeFlags = constants.O_WRONLY | constants.O_RDWR | constants.O_CREAT | constants.O_TRUNC
 const outputDescriptors: readonly unknown[] = [1, 2]
@@ -34,12 +36,16 @@ function refuseCall(
   isRefused: (args: unknown[], isNode: boolean) => boolean = () => true,
   onReturn?: (self: never) => void,
 ): void {
+  const isAllowedAtExit = action !== fileAction || /^(rm|unlink)/.test(name)
   wrap(owner, name, {
     apply(original, self, args) {
       const node = getCurrentOwner() as Incarnation | null
-      const code = node ?? findLeftoverCode()
-      if (code && isRefused(args, node !== null) && !isInFinishHook() && !isCalledByLoader())
-        throw code.refuse(action, action === fileAction ? programAdvice : realWorldAdvice)
+      const code = node ?? findLeftoverCode() ?? (isAllowedAtExit ? null : findExitListener())
+      if (code && isRefused(args, node !== null) && !isInFinishHook() && !isCalledByLoader()) {
+        const error = code.refuse(action, action === fileAction ? programAdvice : realWorldAdvice)
+        if (code !== findExitListener() || !descriptorWriters.test(name)) throw error
+        args[0] = openNullDevice()
+      }
       const result = Reflect.apply(original, self, args)
       onReturn?.(self as never)
       return result

@@ -16,6 +16,7 @@ import {
   TRANSACTION_VERBS,
 } from '../../programs/sqlite/statements.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
+import { findExitListener } from '../real-sockets/exit-listeners.ts'
 import { findLeftoverCode, type SimulatedCode } from '../real-sockets/leftover-code.ts'
 import { findCurrentNode, importOrderAdvice } from '../run/incarnation.ts'
 import { runOutsideNodes } from '../run/ownership.ts'
@@ -42,7 +43,8 @@ interface RealStatement {
 /** A statement of `node:sqlite` does not know its database. */
 const databases = new WeakMap<RealStatement, RealDatabase>()
 
-const findSimulatedCode = (): SimulatedCode | null => findCurrentNode() ?? findLeftoverCode()
+const findSimulatedCode = (): SimulatedCode | null =>
+  findCurrentNode() ?? findLeftoverCode() ?? findExitListener()
 
 const advice =
   "Run the service with program() from lightcone/host, which simulates its disk, or open ':memory:'."
@@ -243,8 +245,8 @@ function wrapPrototypes(time: VirtualTime, database: object, statement: object):
   })
 }
 
-function wrapIfBetterSqlite3(module: NodeJS.Module | undefined): void {
-  if (!module?.filename?.endsWith('.node') || !/better.sqlite3/.test(module.filename)) return
+export function wrapIfBetterSqlite3(module: NodeJS.Module): void {
+  if (!module.filename?.endsWith('.node') || !/better.sqlite3/.test(module.filename)) return
   const { Database, Statement } = module.exports
   if (!Database || !Statement) return
   const open = () => new Database(':memory:', '', true, false, false, 0, null, null, null, null)
@@ -284,12 +286,5 @@ let isInstalled = false
 export function wrapSqlite(): void {
   if (isInstalled) return
   isInstalled = true
-  for (const module of Object.values(libraryRequire.cache)) wrapIfBetterSqlite3(module)
-  wrap(process, 'dlopen', {
-    apply(dlopen, self, args) {
-      Reflect.apply(dlopen, self, args)
-      wrapIfBetterSqlite3(args[0])
-    },
-  })
   if (isBuiltin('node:sqlite')) wrapNodeSqlite()
 }

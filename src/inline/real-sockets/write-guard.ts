@@ -6,6 +6,7 @@
 // - it was busy during a test, and has no client object to show that the test left it alone.
 // Connections that a blocked one causes (`causes.ts`) are blocked too. All others are unaffected.
 
+import { AsyncResource } from 'node:async_hooks'
 import { ChildProcess } from 'node:child_process'
 import { Socket } from 'node:net'
 import { libraryRequire } from '../../compiler/files.ts'
@@ -17,7 +18,7 @@ import type { Incarnation } from '../run/incarnation.ts'
 import { getActiveOwner, getCurrentOwner, isTrackingOwners } from '../run/ownership.ts'
 import { readPrivateField } from '../sockets/node-network.ts'
 import { SocketHandle } from '../sockets/socket-handle.ts'
-import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
+import { captureStack, listUserAndPackageFrames, toolFiles } from '../stack-frames.ts'
 import { WeakList } from '../weak-list.ts'
 import {
   attributeHandle,
@@ -155,6 +156,20 @@ function refuseUseInRun(socket: NodeSocket): boolean {
 const isInternalAddress = (address: string) =>
   internalFolders.some((folder) => address.startsWith(folder))
 
+/** Handles with a lower id were created before lightcone was loaded. */
+const firstAsyncId = new AsyncResource('lightcone').asyncId()
+
+/**
+ * An unreferenced Unix socket from before lightcone is in no list, and has no address. Nor has a
+ * child's input, which is not readable, its other pipes, which Node.js listens to, or a runner's socket.
+ */
+function isEarlyUnixSocket(socket: NodeSocket): boolean {
+  const isEarly = Object(socket._handle).getAsyncId?.() < firstAsyncId
+  if (!isEarly || !(socket.readable || socket.allowHalfOpen)) return false
+  const isChildPipe = socket.listeners('close').some((it) => String(it).includes('maybeClose'))
+  return !isChildPipe && !toolFiles.test(findCaller().replaceAll('\\', '/'))
+}
+
 /**
  * Closes a connection that predates the hermetic mode, such as one in the pool of `fetch`. Returns
  * whether the socket is one.
@@ -165,7 +180,10 @@ function closeEarlierConnection(socket: NodeSocket): boolean {
     closeIncomingConnection(socket)
     return true
   }
-  const address = findConnection(socket)?.address ?? socket.remoteAddress
+  const address =
+    findConnection(socket)?.address ??
+    socket.remoteAddress ??
+    (isEarlyUnixSocket(socket) ? 'a Unix socket' : undefined)
   if (address === undefined || isInternalAddress(address)) return false
   socket.destroy(reportRefusal(`a real connection to ${address}`))
   return true

@@ -2,6 +2,8 @@
 
 import { installGlobals } from '../globals/install.ts'
 import { keepWrappers } from '../globals/wrappers.ts'
+import { stopBackgroundTimers } from '../real-sockets/background-timers.ts'
+import { guardExitListeners } from '../real-sockets/exit-listeners.ts'
 import { refuseRealClients, waitForRealConnections } from '../real-sockets/real-client-check.ts'
 import { waitForEarlierThreads } from '../real-sockets/thread-guard.ts'
 import { checkMicrotaskDrain } from '../run/microtasks.ts'
@@ -26,5 +28,7 @@ export function enterSimulation<Result>(work: () => Result, isFirstSlice: boolea
   // Async work is attributed to the node that started it (its owner), and vitest is kept from
   // waiting for assertions that a crash abandons.
   const runSlice = () => forgetAsyncAssertions(() => keepWrappers(() => trackOwners(work)))
+  guardExitListeners()
+  stopBackgroundTimers()
   return applyContextCalls(() => refuseRealClients(runSlice, isFirstSlice))
 }

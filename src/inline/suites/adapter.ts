@@ -58,6 +58,7 @@ const sharedNames = [
   'network',
   'messageType',
   'deepHash',
+  'addons',
   'corpus',
   'save',
   'full',

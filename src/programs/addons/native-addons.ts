@@ -22,10 +22,7 @@ import {
   CALL_TIMEOUT_SECONDS,
   callAddonThread,
 } from './addon-thread.ts'
-import { type AddonRules, knownAddons } from './known-addons.ts'
-
-/** The end of the name of a package that holds another's binary for one platform. */
-const PLATFORM_SUFFIX = /-(linux|linuxmusl|darwin|win32|freebsd)-[\w-]+$/
+import { type AddonRules, findAddonPackage, isAddonAllowed, knownAddons } from './known-addons.ts'
 
 const REPLACE_ADVICE = 'replace the package with the option modules'
 
@@ -42,10 +39,9 @@ const MAX_CACHED_RESULT_BYTES = 8_192
 export function loadAddon({ path, virtualPath }: SourceFile): object {
   const { launch, gaps } = currentProcess()
   const installed = findPackage(path)
-  const name = installed?.name.replace(PLATFORM_SUFFIX, '') ?? virtualPath
-  if (name === 'better-sqlite3' || path.endsWith('better_sqlite3.node'))
-    return loadBetterSqlite3(path)
-  if (knownAddons.has(name) || launch.addons?.includes(name))
+  const name = findAddonPackage(path) ?? virtualPath
+  if (name === 'better-sqlite3') return loadBetterSqlite3(path)
+  if (isAddonAllowed(name, launch.addons ?? [], 'program'))
     return new Addon(name, { path, folder: installed?.folder ?? dirname(path) }).createExports()
   return gaps.throwCatchable(
     createCodedError(

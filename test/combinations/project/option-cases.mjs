@@ -10,6 +10,8 @@ const shared = {
 }
 const verifiable = { ...shared, verify: { states: 5_000_000 } }
 
+const addons = ['@node-rs/crc32']
+
 const batchSizes = Array.from({ length: 100 }, (_, index) => 50 + index)
 
 /** By suite and case: the suite's options, those of its servers, and the number of seeds. */
@@ -41,9 +43,11 @@ export const optionCases = {
     replicas: [{ replicas: 1 }, { knowsOnlyPrimary: true, isMutable: true }],
   },
   "checkConformance('key-value')": {
-    'all options': [{ ...timing, tolerates: { crashes: true, powerLoss: false }, servers: [2, 3] }],
+    'all options': [
+      { ...timing, tolerates: { crashes: true, powerLoss: false }, servers: [2, 3], addons },
+    ],
   },
   "checkConformance('sync')": {
-    'all options': [{ ...timing, tolerates: { crashes: true }, servers: [2, 3] }],
+    'all options': [{ ...timing, tolerates: { crashes: true }, servers: [2, 3], addons }],
   },
 }

@@ -43,8 +43,8 @@ it("an earlier run's call does not hide a missing one", async () => {
 
 it('no run sees the calls that real timers make between runs', async ({ onTestFinished }) => {
   const spy = vi.fn()
-  const timer = setInterval(spy, 1)
-  onTestFinished(() => clearInterval(timer))
+  const timer = setTimeout(() => spy(timer.refresh()), 1)
+  onTestFinished(() => clearTimeout(timer))
   const seen: number[] = []
   await simulated({ seeds: 3, corpus: false }, () => {
     // Outlasts the first slice of runs.

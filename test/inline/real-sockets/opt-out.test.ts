@@ -76,7 +76,7 @@ async function runScript(body: string, variables = {}, before = '') {
 
 describe('a script', { tags: 'slow' }, () => {
   it.for([
-    ['from a timer', 'await fillBatch(); await sleep(200)', []],
+    ['from a timer', 'await fillBatch(); await sleep(1).then(flush)', []],
     ['at its exit', "process.once('beforeExit', flush); await fillBatch()", []],
     [
       'over an earlier connection',

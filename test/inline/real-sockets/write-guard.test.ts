@@ -2,6 +2,8 @@ import { EventEmitter, once } from 'node:events'
 import http from 'node:http'
 import http2 from 'node:http2'
 import net, { type AddressInfo, type Socket } from 'node:net'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import tls from 'node:tls'
 import { simulated } from 'lightcone/inline'
@@ -10,6 +12,7 @@ import { refuseRealClients } from '../../../src/inline/real-sockets/real-client-
 import { listConnections } from '../../../src/inline/real-sockets/write-guard.ts'
 import { runInSlices } from '../../../src/inline/scheduling/time-slices.ts'
 import { runOnce } from '../run-once.ts'
+import { createScriptProject } from './script-project.ts'
 
 const refusal = /from outside the run, which|a socket from outside the run/
 
@@ -406,4 +409,41 @@ test('a request on a real HTTP/2 session is not sent', async () => {
   session.close()
   await new Promise((resolve) => server.close(resolve))
   expect(paths).toEqual(['/before'])
+})
+
+test("an unreferenced Unix socket from before lightcone is closed, unlike a runner's or a child's", {
+  tags: ['slow', 'posix'],
+}, async () => {
+  const { project, runNode } = createScriptProject({
+    'node_modules/tsx/index.js': `const socket = require('node:net').connect('runner')
+      socket.unref()
+      exports.write = (data) => socket.write(data)`,
+    'main.mjs': `import runner from 'tsx'
+      import { spawn } from 'node:child_process'
+        import { once } from 'node:events'
+        import { connect } from 'node:net'
+        const socket = connect('socket').on('error', ({ message }) => console.error(message))
+        await once(socket, 'connect')
+        socket.unref().write('real')
+        const child = spawn('sh', ['-c', 'head -1; head -1 <&3'], { stdio: ['pipe', 1, 2, 'pipe'] })
+        for (const each of [child, child.stdin, child.stdio[3]]) each.unref()
+        const { simulated } = await import('lightcone/inline')
+        let pending
+        await simulated({ seeds: 2 }, () => { pending = 'simulated' })
+        socket.write(pending)
+        runner.write('dependency')
+        child.stdin.write('input\\n')
+        child.stdio[3].write('other pipe\\n')`,
+  })
+  const received = ['socket', 'runner'].map((name) => {
+    const server = net.createServer().listen(join(project.folder, name))
+    onTestFinished(() => server.close())
+    return once(server, 'connection').then(([socket]) => text(socket))
+  })
+  expect(await runNode('main.mjs')).toEqual({
+    code: 0,
+    stdout: 'input\nother pipe\n',
+    stderr: expect.stringContaining('refused a real connection to a Unix socket'),
+  })
+  expect(await Promise.all(received)).toEqual(['real', 'dependency'])
 })

@@ -20,9 +20,8 @@ const source = `
   test('follows them', { timeout: 60_000 }, () => simulated({ seeds: 1 }, () => {}))
   test('ignores later stubs', { timeout: 60_000 }, async () => {
     let runs = 0
-    const timer = setInterval(() => {
-      if (runs === 0) return
-      clearInterval(timer)
+    const timer = setTimeout(() => {
+      if (runs === 0) return timer.refresh()
       vi.useFakeTimers()
       vi.spyOn(Math, 'random').mockReturnValue(0)
       vi.stubGlobal('fetch', () => 'stub')

@@ -7,8 +7,12 @@ import { runInSlices } from '../../../src/inline/scheduling/time-slices.ts'
 const block = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 12)
 
 function onEachTurn(callback: () => unknown) {
-  const timer = setInterval(callback, 1)
-  onTestFinished(() => clearInterval(timer))
+  // An inline test would stop an interval.
+  const timer = setTimeout(() => {
+    timer.refresh()
+    callback()
+  }, 1)
+  onTestFinished(() => clearTimeout(timer))
 }
 
 it('real timers fire between runs, and do not change them', { tags: 'slow' }, async () => {

@@ -11,12 +11,12 @@ it('lets real timers fire between runs', async () => {
   await new Promise((resolve) => setTimeout(resolve, 1))
   let runs = 0
   const seen = []
-  const timer = setInterval(() => seen.push(runs), 1)
+  const timer = setTimeout(() => seen.push(runs) && timer.refresh(), 1)
   await simulated({ seeds: 3, corpus: false }, () => {
     block(20)
     runs++
   })
-  clearInterval(timer)
+  clearTimeout(timer)
   assert(seen.some((count) => count > 0 && count < runs))
 })
 
