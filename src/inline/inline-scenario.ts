@@ -3,6 +3,7 @@
 // code) then becomes a node definition whose handlers pass the event to the user's code and drain
 // the microtask queue.
 
+import { getActiveRegion, withRegion } from '../corpus/region/region.ts'
 import { isOperationReference } from '../explore/shrink/generated-operations.ts'
 import type { Change } from '../simulator/data/change.ts'
 import { clone } from '../simulator/data/clone.ts'
@@ -31,6 +32,7 @@ import type {
 } from '../simulator/simulation/scenario/scenario.ts'
 import { runSimulation, Simulation } from '../simulator/simulation/simulation.ts'
 import { releaseRun } from './checks/dropped-timers.ts'
+import type { FirstRuns } from './checks/first-runs.ts'
 import { checkHang } from './checks/hang.ts'
 import { checkDeclarations } from './checks/node-declarations.ts'
 import { PlainFetchCheck } from './checks/plain-fetch-check.ts'
@@ -122,6 +124,7 @@ export class InlineScenario {
   readonly closingSeed: string | undefined
   readonly explainSkippedOperations: SuiteHooks['explainSkippedOperations']
   readonly plainFetch: PlainFetchCheck | null
+  readonly firstRuns: FirstRuns
   /** The run that started last. */
   latestRun!: TestRun
   /** Whether new runs keep what the nodes print. */
@@ -146,6 +149,7 @@ export class InlineScenario {
   private isInSlice = false
   private readonly observations = new TestObservations()
   private isObserving = true
+  private hasBegunFullRun = false
   /** The latest run, until it is added to the observations. */
   private runToObserve: TestRun | undefined
 
@@ -154,6 +158,7 @@ export class InlineScenario {
     const { operations } = test
     if (typeof operations === 'object') this.workload = new GeneratedWorkload(operations)
     this.test = test
+    this.firstRuns = test.discoveries.firstRuns
     const {
       rough,
       preflightSeed,
@@ -209,7 +214,9 @@ export class InlineScenario {
     const discover = () => new Simulation(this.addWorkload(discovery), { seed: 1 }).runUntil(-1)
     const variant: Variant = { parameters, parts, discover, discovered: null, scenario: null }
     const nodes: Record<string, NodeSpec> = { [testNodeName]: this.createSpec('test', variant) }
-    const discovery = scenario({ title, nodes: { ...nodes }, until, continuations })
+    // With a copy, `discover` stays a discovery once the variant is complete.
+    const alone = { [testNodeName]: this.createSpec('test', { ...variant }) }
+    const discovery = scenario({ title, nodes: alone, until, continuations })
     discover()
     const { state, declarations, fakes } = this.latestRun
     // A refusal is a usage error, such as real I/O.
@@ -404,7 +411,21 @@ export class InlineScenario {
     )
     if (discovered !== null && state.failure === null)
       checkDeclarations(run, discovered, environment.nodes)
+    // The plan of a guided run, which exposes values, does not have its faults.
+    if (this.isObserving && (state.isDiscovery || !(this.hasBegunFullRun || this.exposesValues)))
+      this.addFirstRun(run, repeat)
     return run
+  }
+
+  private addFirstRun(run: TestRun, repeat: () => unknown): void {
+    const region = getActiveRegion()
+    this.hasBegunFullRun ||= !run.state.isDiscovery
+    this.firstRuns.add(run.incarnations.get(testNodeName)!, () =>
+      this.withoutObservation(() => {
+        withRegion(region, repeat)
+        return this.latestRun.incarnations.get(testNodeName)!
+      }),
+    )
   }
 
   private handleEvent(

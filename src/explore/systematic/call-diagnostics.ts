@@ -53,11 +53,12 @@ export function describeFailedBaseline(calls: readonly Call[], scenario: Scenari
   const layer = Math.min(...new Set(candidates.map(getLayer)))
   const decisive = candidates.filter((call) => getLayer(call) === layer)
   const last = decisive.at(-1)
-  if (last === undefined || decisive.some(hasSucceeded)) return []
+  if (last === undefined || decisive.some((call) => hasSucceeded(call) || call.isFailureAsserted))
+    return []
   const caller = ofClients.length > 0 ? ` of ${last.from}` : ''
   const replies = decisive.map(({ reply }) => reply?.bytes ?? '')
   const advice = replies.some((bytes) => bytes !== '')
-    ? 'Unless the test expects that reply, check the path, the method and the credentials.'
+    ? 'If the test expects that reply, assert its status or error. Otherwise check the path, the method and the credentials.'
     : 'Check that the service starts, and its address and credentials.'
   const message = `no call${caller} succeeded in the run without faults (${formatSite(last)} ${describeFailure(last)}), so the faults may have tested nothing. ${advice}`
   const warning: Diagnostic = { code: 'not-exercised', subject: 'successful-call', message }

@@ -198,17 +198,14 @@ function findLine(captured: CapturedStack): string | undefined {
 }
 
 /**
- * Fails the run with the first check of the test that has failed in it, if there is one.
+ * Returns the first check of the test that has failed in the run, and is not excused.
  * @param lastEvent The test node's `eventCount` when the body returned.
  */
-export function failIfHidden(
-  { run, name }: Incarnation,
+export function findHiddenFailure(
+  { run: { testFiles, failedAssertions }, name }: Incarnation,
   lastEvent: number,
-  levels: DiagnosticLevels | undefined,
-): void {
-  const { testFiles, failedAssertions } = run
-  if (testFiles === null || run.failure !== null || failedAssertions.size === 0) return
-  if (!applyLevels([caughtCheck], levels).some(isErrorLevel)) return
+): { readonly error: Error; readonly node: string } | null {
+  if (testFiles === null) return null
   for (const [error, failure] of failedAssertions) {
     if (isOfAssert(error) && !failure.isExcused) {
       const isInTest = listCallerPaths(error).map((path) => testFiles.includes(path))
@@ -217,13 +214,26 @@ export function failIfHidden(
       const mayBeRetried = failure.node === name && failure.eventCount < lastEvent
       failure.isExcused = !isInTest[0] || (mayBeRetried && !isInTest.includes(false))
     }
-    if (failure.isExcused) continue
-    emitFailureHint(
-      `This check failed on '${failure.node}', but a catch or a pending finally hid its error. To retry a check, use expect.poll or sim.until. To fail a call on purpose, throw an ordinary Error. To accept this, set diagnostics: { 'hidden-failure:assertion': 'off' }.`,
-    )
-    run.fail(error)
-    return
+    if (!failure.isExcused) return { error, node: failure.node }
   }
+  return null
+}
+
+/** Fails the run with the result of `findHiddenFailure`, if there is one. */
+export function failIfHidden(
+  test: Incarnation,
+  lastEvent: number,
+  levels: DiagnosticLevels | undefined,
+): void {
+  const { run } = test
+  if (run.failure !== null || run.failedAssertions.size === 0) return
+  if (!applyLevels([caughtCheck], levels).some(isErrorLevel)) return
+  const hidden = findHiddenFailure(test, lastEvent)
+  if (hidden === null) return
+  emitFailureHint(
+    `This check failed on '${hidden.node}', but a catch or a pending finally hid its error. To retry a check, use expect.poll or sim.until. To fail a call on purpose, throw an ordinary Error. To accept this, set diagnostics: { 'hidden-failure:assertion': 'off' }.`,
+  )
+  run.fail(hidden.error)
 }
 
 /** Lists the files of an `assert` and its direct callers. Node's `fetch` has assertions too. */

@@ -100,10 +100,11 @@ export class TestDiagnostics {
       })
   }
 
-  /** @throws Error if a diagnostic leaves the test undecided. */
+  /** @throws Error if a diagnostic leaves the test undecided, or a failed check would be lost. */
   report(batch: Batch, { isSingleRun, isSharded, outerProperty }: TestScope): void {
     const { inline, found } = this
     const { scenario } = inline
+    inline.firstRuns.check({ hasFailed: false })
     if (batch.failed === 0) this.addUncheckedCode()
     if (!isSingleRun) this.addFixedFailures()
     const { hiddenFailure, hasCommands, hasRunCommand } = inline.getObservations()

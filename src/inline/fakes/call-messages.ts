@@ -36,6 +36,9 @@ export interface MemberPath {
 
 export const rootPath: MemberPath = { keys: [], code: '', variant: '' }
 
+/** What a method has thrown, by the reply that describes it. */
+export const thrownValues = new WeakMap<AnyMessage, unknown>()
+
 const argumentLength = 60
 const depthMax = 8
 
@@ -90,6 +93,7 @@ export function createRequest(path: MemberPath, args: readonly unknown[] | null)
 export function createReply(value: unknown, isThrown: boolean): AnyMessage {
   const type = isThrown ? thrownType : 'reply'
   const reply = { type, [contentsKey]: describeValue(value) }
+  if (isThrown) thrownValues.set(reply, value)
   if (isExplaining()) detailedMessages.set(reply, { type, [contentsKey]: describeInDetail(value) })
   return reply
 }

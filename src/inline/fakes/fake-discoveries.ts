@@ -4,6 +4,7 @@
 // run does not depend on the seeds before it.
 
 import { UsageError } from '../../simulator/kernel/errors.ts'
+import { FirstRuns } from '../checks/first-runs.ts'
 import type { RunState } from '../run/run-state.ts'
 import { findChangedReply, type LoggedMessage } from './call-log.ts'
 import { UncheckedRows } from './sharing/unchecked-rows.ts'
@@ -23,6 +24,7 @@ export type AbortReaction =
 export class FakeDiscoveries {
   /** The refusal that abandoned a run, until the restart. A search may have ignored it. */
   restartCause: UsageError | null = null
+  readonly firstRuns = new FirstRuns()
   readonly survivingState = new SurvivingState()
   readonly uncheckedRows = new UncheckedRows()
   /** The run that started last; `null` if the test allows its data to differ between runs. */
@@ -91,18 +93,18 @@ export function* restartOnDiscovery<Pause, Result>(
   }
 }
 
-/** @throws UsageError if the run has left state behind that changes it. */
+/** @throws UsageError if the runs so far have left state behind that changes them. */
 function repeatAbandonedRun(discoveries: FakeDiscoveries, forgetDiscoveries: () => void): void {
   const { abandonedRun } = discoveries
-  if (abandonedRun === null) return
   const restoreDiscoveries = discoveries.save()
   forgetDiscoveries()
   try {
-    abandonedRun.repeat()
+    discoveries.firstRuns.check({ hasFailed: false })
+    abandonedRun?.repeat()
   } catch (error) {
     if (error !== discoveries.restartCause) throw error
   }
   restoreDiscoveries()
-  const reply = findChangedReply(abandonedRun.log, discoveries.latestRun!.log)
+  const reply = abandonedRun && findChangedReply(abandonedRun.log, discoveries.latestRun!.log)
   if (reply !== null) discoveries.survivingState.noteChangedReply(reply)
 }

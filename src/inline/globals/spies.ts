@@ -2,9 +2,12 @@
 // that were made outside all inline tests. The others are hidden until the event loop next turns.
 // vitest and Jest number all calls of all spies, which tells the three kinds apart.
 
-import { cleanups, isTrackingOwners } from '../run/ownership.ts'
+import { usedUpAdvice } from '../checks/first-runs.ts'
+import type { Incarnation } from '../run/incarnation.ts'
+import { cleanups, getCurrentOwner, isTrackingOwners } from '../run/ownership.ts'
+import { captureStack, findUserFrame } from '../stack-frames.ts'
 import { WeakList } from '../weak-list.ts'
-import { wrap } from './wrappers.ts'
+import { type AnyFunction, trapCallsInNodes, wrap } from './wrappers.ts'
 
 /** A spy's lists with one item for each call. */
 const columns = [
@@ -70,7 +73,31 @@ export function addSpy(value: unknown): void {
   if (typeof value !== 'function' || spy._isMockFunction !== true || knownSpies.has(spy)) return
   knownSpies.add(spy)
   spies.add(spy)
+  refuseOneTimeAnswers(spy)
   if (hiddenCalls !== null) hideCalls(spy)
+}
+
+/**
+ * Only one run can get an answer that is queued outside the body, and that run may end at its first
+ * wait, before any check. The runners' other methods for one call all use this one.
+ */
+export function refuseOneTimeAnswers(mock: object): void {
+  const refusal = trapCallsInNodes((answer, self, args) => {
+    const node = getCurrentOwner() as Incarnation
+    node.refuse('used up the one-time answer of a mock from outside the body', usedUpAdvice, {
+      stack: findUserFrame(captureStack()) ?? '',
+    })
+    return Reflect.apply(answer, self, args)
+  })
+  wrap(mock, 'mockImplementationOnce', {
+    apply(original, self, [answer, ...rest]: [AnyFunction]) {
+      const isShared = typeof answer === 'function' && getCurrentOwner() === null
+      return Reflect.apply(original, self, [
+        isShared ? new Proxy(answer, refusal) : answer,
+        ...rest,
+      ])
+    },
+  })
 }
 
 /** Called at the start of each run. */

@@ -64,6 +64,13 @@ export function wrap(owner: object, name: string, handler: ProxyHandler<AnyFunct
   if (Reflect.set(owner, name, wrapper)) wrappers.add(wrapper)
 }
 
+/** Returns a handler for `wrap` that adds no stack frame outside nodes. */
+export function trapCallsInNodes(
+  apply: (original: AnyFunction, self: unknown, args: unknown[]) => unknown,
+): ProxyHandler<AnyFunction> {
+  return Object.defineProperty({}, 'apply', { get: () => getCurrentOwner() && apply })
+}
+
 /** Replaces a getter. Inside a node, `virtual` gets the original's result and the receiver. */
 export function wrapGetter(
   owner: object,

@@ -2,6 +2,7 @@
 // Jest creates its error before it knows the result, so the matchers are wrapped instead.
 
 import { types } from 'node:util'
+import { notePassedMatcher } from '../checks/asserted-failures.ts'
 import { noteCheckedValue } from '../checks/checked-lists.ts'
 import {
   callMatcherWithChecks,
@@ -12,7 +13,7 @@ import {
 } from '../checks/hidden-failures.ts'
 import { isMatcherWithArgument } from '../checks/matcher-arguments.ts'
 import { warnOfPromise } from '../checks/run-warnings.ts'
-import { trackAssertion } from '../globals/assertions.ts'
+import { expectRejection, trackAssertion } from '../globals/assertions.ts'
 import { type VirtualFunction, wrapFunctions } from '../globals/wrappers.ts'
 import type { Incarnation } from '../run/incarnation.ts'
 
@@ -39,7 +40,7 @@ function observeMatchers(matchers: object, expectation: Expectation, modifiers: 
         return observeMatchers(member, expectation, [...modifiers, key])
       if (isMatcherWithArgument(key)) expectation.node.run.unmatchedExpects.delete(expectation)
       return (...args: unknown[]) =>
-        callMatcher(expectation, modifiers, key, args[0], () => member(...args))
+        callMatcher(expectation, modifiers, key, args, () => member(...args))
     },
   })
 }
@@ -48,7 +49,7 @@ function callMatcher(
   expectation: Expectation,
   modifiers: readonly string[],
   matcher: string,
-  expected: unknown,
+  args: readonly unknown[],
   call: () => unknown,
 ): unknown {
   const { node, value } = expectation
@@ -56,9 +57,8 @@ function callMatcher(
   excuseRetriedExpect(node)
   noteCheckedValue(node.run, { value, matcher, isNegated: modifiers.includes('not') })
   if (modifiers.every((modifier) => modifier === 'not'))
-    warnOfPromise({ value, matcher, expected, isNegated: modifiers.length > 0 })
-  if (modifiers.includes('rejects') && types.isPromise(value))
-    value.catch((error) => node.run.expectError(error))
+    warnOfPromise({ value, matcher, expected: args[0], isNegated: modifiers.length > 0 })
+  if (modifiers.includes('rejects')) expectRejection(node, value)
   const noteAndThrow = (error: unknown): never => {
     noteMatcherError(node, error)
     throw error
@@ -67,6 +67,8 @@ function callMatcher(
     const result = matcher.startsWith('toThrow')
       ? expectErrors(node, [] as never, call, undefined as never)
       : callMatcherWithChecks(node, call)
+    // A matcher that is still pending fails the run unless it passes.
+    if (!modifiers.includes('not')) notePassedMatcher(node.run, value, matcher, args)
     return types.isPromise(result) ? trackAssertion(node, result.catch(noteAndThrow)) : result
   } catch (error) {
     return noteAndThrow(error)

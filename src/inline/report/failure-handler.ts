@@ -83,6 +83,7 @@ export class FailureHandler {
       throw startUpCrash
     }
     context.requireRepeatable(run)
+    context.inline.firstRuns.check({ hasFailed: true })
     if (this.isExpected(run)) this.hasFailedAsExpected = true
     else if (options.keepGoing) deferred.add(run, announce)
     else {

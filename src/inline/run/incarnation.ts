@@ -215,6 +215,12 @@ export class Incarnation implements Owner {
     return sleeps.reduce((end, { dueAt }) => Math.max(end, dueAt), 0)
   }
 
+  /** Returns the delays of its pending timeouts and sleeps, in µs. */
+  listTimeouts(): Micros[] {
+    const isTimeout = ({ name }: PendingTimer) => name === 'setTimeout' || name === 'sim.sleep'
+    return [...this.timers.values()].filter(isTimeout).map(({ delay }) => delay)
+  }
+
   /** Sets a timer for work on another thread, which `races()` may delay. */
   scheduleWork(operation: LocalOperation, timer: string, latency: Micros, run: () => void): void {
     const { delay, finish } = startLocalWork(this.instance, operation, run)

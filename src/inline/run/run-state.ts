@@ -65,6 +65,8 @@ export class RunState {
   readonly assertions = new Set<object>()
   /** The assertions that have failed, except those whose errors the test expects. */
   readonly failedAssertions = new Map<Error, FailedAssertion>()
+  /** See `asserted-failures.ts`; `null` unless the run may be the baseline of systematic runs. */
+  assertedIdentifiers: Set<unknown> | null = null
   /** The sources of the tasks of `handle.run` that have returned. */
   readonly succeededTasks = new Set<string>()
   /** The source of the task that threw each `TypeError` or `ReferenceError` that is not expected. */

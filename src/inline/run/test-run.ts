@@ -21,6 +21,7 @@ import type {
 import type { ConditionMethod } from '../../simulator/simulation/properties/violation.ts'
 import { getNodeLocations } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { markAssertedFailures } from '../checks/asserted-failures.ts'
 import { failIfHidden } from '../checks/hidden-failures.ts'
 import {
   warnOfGenerator,
@@ -98,6 +99,8 @@ export class TestRun {
     this.waits = new Waits(state, this.watchers, this.incarnations)
     this.assertions = new AssertionCount(state, discoveries)
     state.isDiscovery = scenario === null
+    if (control.calls && !control.plan.faults.some(({ fault }) => fault.type === 'call'))
+      state.assertedIdentifiers = new Set()
     control.onStateChange((isWithinEvent) => {
       if (!isWithinEvent) this.fakes.detectCrashes()
       return this.evaluateWatchers(isWithinEvent)
@@ -122,6 +125,7 @@ export class TestRun {
     const end = () => {
       this.state.isFinished = true
       this.fakes.finish()
+      markAssertedFailures(this.state, this.control.calls)
       if (checkHiddenFailures() || !this.assertions.check()) return
       warnOfUnmatchedExpect(test)
       if (runsToEndTime) {

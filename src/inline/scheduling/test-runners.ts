@@ -5,8 +5,10 @@
 import { AsyncResource } from 'node:async_hooks'
 import { libraryRequire } from '../../compiler/files.ts'
 import type { TestSelection } from '../../corpus/test-command.ts'
+import { refuseOneTimeAnswers } from '../globals/spies.ts'
 import { wrap } from '../globals/wrappers.ts'
 import { jestFile } from '../jest/jest-state.ts'
+import { refuseNodeSnapshots } from '../vitest/snapshots.ts'
 import { getWorker, listVitestTests } from '../vitest/vitest-state.ts'
 import { type RunningTest, readRealTimeMs } from './running-test.ts'
 
@@ -17,6 +19,7 @@ interface NodeTest {
   readonly endTime: bigint | null
   readonly passed: boolean
   readonly signal: AbortSignal
+  getCtx?(): object
 }
 
 const unknownTest: RunningTest = { deadline: 0, getStatus: () => 'running' }
@@ -73,6 +76,7 @@ function usesNodeTest(): boolean {
 }
 
 function observeNodeTest(): void {
+  refuseOneTimeAnswers(Object.getPrototypeOf(libraryRequire('node:test').mock.fn().mock))
   // Node.js 26.0 calls a test through the first. 26.15 overrides that, and calls the second in it.
   for (const method of ['runInAsyncScope', 'triggerAsyncId'])
     wrap(AsyncResource.prototype, method, {
@@ -85,6 +89,7 @@ function observeNodeTest(): void {
 
 function addNodeTest(test: NodeTest): void {
   forgetEndedNodeTests()
+  if (test.constructor.name === 'Test') refuseNodeSnapshots(test.getCtx?.() ?? {})
   const parent = test.parent ? nodeTests.get(test.parent) : undefined
   const ownDeadline = readRealTimeMs() + (test.timeout ?? Infinity)
   // The function of a suite only declares its tests, long before they may run.

@@ -2,6 +2,7 @@
 // assertion, and every matcher reads the value from chai's flags.
 
 import { fromKeys } from '../../simulator/data/collections.ts'
+import { noteAssertedValue, notePassedMatcher } from '../checks/asserted-failures.ts'
 import { noteCheckedValue } from '../checks/checked-lists.ts'
 import {
   callMatcherWithChecks,
@@ -14,7 +15,13 @@ import {
 import { isMatcherWithArgument } from '../checks/matcher-arguments.ts'
 import { warnOfPromise } from '../checks/run-warnings.ts'
 import { addSpy } from '../globals/spies.ts'
-import { type AnyFunction, type VirtualFunction, wrap, wrapFunctions } from '../globals/wrappers.ts'
+import {
+  type AnyFunction,
+  trapCallsInNodes,
+  type VirtualFunction,
+  wrap,
+  wrapFunctions,
+} from '../globals/wrappers.ts'
 import type { Incarnation } from '../run/incarnation.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
 import { withDeepStacks } from '../stack-frames.ts'
@@ -51,6 +58,7 @@ const withTest: VirtualFunction = (node, _, callOriginal, assertion: { __flags: 
     set(outcome: Error) {
       value = outcome
       run.expectError(outcome)
+      if (flags.promise === 'rejects') noteAssertedValue(run, outcome)
     },
   })
   return new Proxy(result, {
@@ -85,22 +93,22 @@ function observeCustomMatcher(name: string): VirtualFunction {
 
 function observeBuiltInMatcher(name: string): ProxyHandler<AnyFunction> {
   function apply(matcher: AnyFunction, assertion: unknown, args: unknown[]): unknown {
-    const node = getCurrentOwner() as Incarnation | null
-    if (node !== null) noteMatcherCall(node, name, assertion)
+    const node = getCurrentOwner() as Incarnation
+    noteMatcherCall(node, name, assertion)
     try {
-      return Reflect.apply(matcher, assertion, args)
+      const result = Reflect.apply(matcher, assertion, args)
+      const { object, negate } = (assertion as { __flags: Flags }).__flags
+      if (!negate) notePassedMatcher(node.run, object, name, args)
+      return result
     } catch (error) {
       // chai has started the stack trace at the matcher's caller, which is this function.
       if (isChaiError(error)) Error.captureStackTrace(error as Error, apply)
-      else if (node !== null) noteMatcherError(node, error)
+      else noteMatcherError(node, error)
       throw error
     }
   }
-  return { apply }
+  return trapCallsInNodes(apply)
 }
-
-/** An inline snapshot finds its line by counting stack frames, so it must not be wrapped. */
-const isWrappable = (name: string) => /^to[A-Z]/.test(name) && !name.includes('Snapshot')
 
 export function observeExpectCalls(): void {
   const prototype = findAssertionPrototype() ?? {}
@@ -126,6 +134,6 @@ export function observeExpectCalls(): void {
     throw: expectErrors,
     throws: expectErrors,
   })
-  for (const name of Object.keys(prototype).filter(isWrappable))
-    wrap(prototype, name, observeBuiltInMatcher(name))
+  for (const name of Object.keys(prototype))
+    if (/^to[A-Z]/.test(name)) wrap(prototype, name, observeBuiltInMatcher(name))
 }

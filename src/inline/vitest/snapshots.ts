@@ -2,10 +2,17 @@
 // with whatever bug it shows. Every snapshot matcher, built-in or custom, uses the runner's snapshot
 // state. An inline snapshot belongs to its line, and so is the same for all runs.
 
-import { type VirtualFunction, wrapFunctions } from '../globals/wrappers.ts'
+import { isUserPath, parseFrames } from '../../simulator/kernel/stack-frames.ts'
+import { type VirtualFunction, wrapFunctions, wrapGetter } from '../globals/wrappers.ts'
 import type { Incarnation } from '../run/incarnation.ts'
-import { captureStack, findUserFrame } from '../stack-frames.ts'
+import { type CapturedStack, captureStack, findUserFrame } from '../stack-frames.ts'
 import { getExpectState } from './vitest-state.ts'
+
+interface SnapshotOptions {
+  readonly isInline?: boolean
+  /** Its stack trace leads to the matcher's call. */
+  error?: Error
+}
 
 function refuseSnapshot(node: Incarnation): never {
   throw node.refuse(
@@ -15,8 +22,25 @@ function refuseSnapshot(node: Incarnation): never {
   )
 }
 
-const allowInline: VirtualFunction = (node, [options]: [{ isInline?: boolean }?], callOriginal) =>
-  options?.isInline ? callOriginal() : refuseSnapshot(node)
+/** vitest finds the line of an inline snapshot by counting frames, so it must not see lightcone's. */
+function omitOwnFrames({ stack = '' }: CapturedStack): Error {
+  const lines = stack.split('\n').filter((line) => isUserPath(parseFrames(line)[0]?.path ?? ''))
+  return Object.assign(new Error(), { stack: lines.join('\n') })
+}
+
+const allowInline: VirtualFunction = (node, [options]: [SnapshotOptions?], callOriginal) => {
+  if (!options?.isInline) refuseSnapshot(node)
+  options.error = omitOwnFrames(options.error ?? captureStack())
+  return callOriginal()
+}
+
+/** Both snapshot functions in the `assert` of a context of node:test use a file. */
+export function refuseNodeSnapshots(context: object): void {
+  wrapGetter(Object.getPrototypeOf(context), 'assert', (_, assert: object) => {
+    wrapFunctions(assert, 'assert.', { snapshot: refuseSnapshot, fileSnapshot: refuseSnapshot })
+    return assert
+  })
+}
 
 export function refuseSnapshotFiles(): void {
   const state = getExpectState()?.snapshotState

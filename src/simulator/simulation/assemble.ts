@@ -311,6 +311,7 @@ function createDriverControl(components: RunComponents, plan: Plan): DriverContr
     instances,
     delays,
     faultLog,
+    calls: components.calls?.calls ?? undefined,
     counters: components.recorder.counters,
     inject: (fault) => eventList.schedule(eventList.now, entryKinds.fault, -1, fault),
     stopFaults() {

@@ -1,4 +1,5 @@
 import workerThreads from 'node:worker_threads'
+import { crash } from 'lightcone'
 import { expect, it, onTestFinished } from 'vitest'
 import { runInlineScript } from '../inline-script.ts'
 import { listWarnings, runOnce } from '../run-once.ts'
@@ -41,4 +42,28 @@ it.for([
   )
   expect(stderr).toContain("used Node's localStorage")
   expect(stdout).toBe('passed other\n')
+})
+
+it('each incarnation starts with its own copy of sessionStorage', async () => {
+  const saved = sessionStorage
+  saved.setItem('setting', 'on')
+  onTestFinished(() => saved.clear())
+  const addItems = () => {
+    const found = { ...saved }
+    saved.byProperty = 'yes'
+    Storage.prototype.setItem.call(sessionStorage, 'byMethod', 'yes')
+    return found
+  }
+  await runOnce(async (sim) => {
+    const node = sim.node('a', addItems)
+    expect(addItems()).toEqual({ setting: 'on' })
+    await sim.sleep(1)
+    expect(node.value).toEqual({ setting: 'on' })
+    sessionStorage.clear()
+    expect(await node.run(() => [saved.length, saved.getItem('byProperty')])).toEqual([3, 'yes'])
+    await sim.inject(crash('a', { lasts: 1 }))
+    expect(await node.run((found) => found)).toEqual({ setting: 'on' })
+    expect('setting' in saved).toBe(false)
+  })
+  expect({ ...sessionStorage }).toEqual({ setting: 'on' })
 })

@@ -3,7 +3,8 @@ import { expect, it, vi } from 'vitest'
 import { summarizeTest } from '../../explore/explain/inline-summary.ts'
 import { listCallNames } from '../fakes/stores.ts'
 import { PrivateCounter } from '../fakes/value-kinds.ts'
-import { listWarnings } from '../run-once.ts'
+import { runInlineScript } from '../inline-script.ts'
+import { listWarnings, runOnce } from '../run-once.ts'
 
 it.for([
   ['vi.fn', () => vi.fn()],
@@ -100,4 +101,43 @@ it("a report shows what a mock's implementation has changed", async () => {
     expect.fail()
   })
   expect(summary).toContain('add("a") → 1; db: rows + "a" (')
+})
+
+it.for<[string, (mock: ReturnType<typeof vi.fn>) => unknown]>([
+  ['mockResolvedValueOnce', (mock) => mock.mockResolvedValueOnce(429)],
+  ['mockRejectedValueOnce', (mock) => mock.mockRejectedValueOnce(new Error('busy'))],
+  ['mockImplementationOnce', (mock) => mock.mockImplementationOnce(async () => 429)],
+])('%s outside the body is refused, although the check follows a call', ([, queue]) => {
+  const send = vi.fn().mockResolvedValue(204)
+  queue(send)
+  const test = runOnce(async (sim) => {
+    sim.node('echo', (node) => node.onMessage((message) => message))
+    const status = await send().catch(() => 503)
+    await sim.call('echo', 1)
+    expect(status).toBe(204)
+  })
+  return expect(test).rejects.toThrow(/one-time answer of a mock .* at spies.test.ts:/)
+})
+
+it('a one-time answer of node:test is refused', { tags: 'slow' }, () => {
+  const { stderr } = runInlineScript(
+    'const status = send(); await sim.sleep(1); assert.equal(status, 204)',
+    {
+      before: `import { mock } from 'node:test'
+      import 'lightcone/inline'
+      globalThis.send = mock.fn(() => 204)
+      send.mock.mockImplementationOnce(() => 429)`,
+    },
+  )
+  expect(stderr).toContain('one-time answer of a mock')
+})
+
+it('a one-time answer works outside runs, and if the body sets it', async () => {
+  const send = vi.fn().mockResolvedValue(204).mockResolvedValueOnce(503)
+  expect(await send()).toBe(503)
+  await runOnce(async (sim) => {
+    send.mockReset().mockResolvedValue(204).mockResolvedValueOnce(429)
+    await sim.sleep(1)
+    expect([await send(), await send()]).toEqual([429, 204])
+  })
 })

@@ -66,7 +66,8 @@ it('a failure with one fault is reported after a few more runs', { tags: 'slow' 
   }
   await catchFailure(runOnce(countRun, { corpus, faults }))
   // Two of them check the files, before and after shrinking, as they are read back.
-  expect(runCount).toBeLessThanOrEqual(11)
+  // One repeats the discovery of the nodes.
+  expect(runCount).toBeLessThanOrEqual(12)
   expect(readCorpus(corpus).saved).toHaveLength(1)
 })
 

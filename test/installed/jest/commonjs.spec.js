@@ -1,10 +1,11 @@
 // biome-ignore-all lint/style/noCommonJs: tests Jest with CommonJS.
 const { now: savedNow } = Date
 const fs = require('node:fs')
+const { createServer } = require('node:http')
 const net = require('node:net')
 const { once } = require('node:events')
 const { beforeEach, afterEach, describe, expect, test } = require('@jest/globals')
-const { defineNode, ms, scenario, simulate } = require('lightcone')
+const { defineNode, ms, races, scenario, simulate } = require('lightcone')
 const { program } = require('lightcone/host')
 const { allowRealServers, simulated } = require('lightcone/inline')
 const mailer = require('./mailer.cjs')
@@ -146,6 +147,21 @@ test.each([
 )
 
 test('an inline snapshot works in a run', () => run(() => expect(1 + 1).toMatchInlineSnapshot('2')))
+
+test('a one-time answer from outside the body is refused', () => {
+  const send = jest.fn().mockResolvedValueOnce(429)
+  return expect(run(() => send())).rejects.toThrow(/one-time answer .* at commonjs\.spec\.js/)
+})
+
+test.each([
+  ['a status', async () => expect(await fetch('http://api/')).toMatchObject({ status: 404 })],
+  ['a rejection', () => expect(fetch('http://api:81/')).rejects.toThrow()],
+])('a test passes if it asserts the failure of its only call: %s', (_, check) =>
+  simulated({ seeds: 1, corpus: false, faults: [races()] }, (sim) => {
+    sim.node('api', () => createServer((_, response) => response.writeHead(404).end()).listen(80))
+    return check()
+  }),
+)
 
 test('expect.assertions counts the assertions of each run', () =>
   run(() => {

@@ -65,7 +65,7 @@ const fileWrites =
 export class CallTracker {
   readonly listeners: CallListener[] = []
   /** `null` unless the run lists its calls. */
-  private readonly calls: Call[] | null
+  readonly calls: Call[] | null
   private readonly listsCauses: boolean
   private partCount = 0
   private readonly counts = new Map<string, number>()

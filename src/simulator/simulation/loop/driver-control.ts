@@ -1,6 +1,7 @@
 import type { Fault } from '../../faults/fault.ts'
 import { type Micros, seconds } from '../../kernel/time.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import type { Call } from '../../trace/calls/call.ts'
 import type { FaultLog } from '../faults/fault-log.ts'
 import type { MessageDelays } from '../faults/message-delays.ts'
 import type { ConditionMethod } from '../properties/violation.ts'
@@ -30,6 +31,8 @@ export interface DriverControl {
   readonly instances: readonly NodeInstance[]
   readonly delays: MessageDelays
   readonly faultLog: FaultLog
+  /** The calls so far; `undefined` unless the run lists them. */
+  readonly calls: readonly Call[] | undefined
   readonly counters: Pick<Counters, 'faults' | 'duplicates' | 'dropped'>
   /** Schedules a validated fault at the current time, after the events that are already due. */
   inject(fault: Fault): void

@@ -121,6 +121,8 @@ export interface Call {
   reply: CallPart | null
   /** `null` until then, except that a refused `connect` is an `error`. */
   outcome: CallOutcome | null
+  /** Whether an inline test has asserted its status or error. Set only if no call has a fault. */
+  isFailureAsserted?: true
 }
 
 /** Returns the bytes of a request or reply on a socket, as the formatters of packets take them. */
