@@ -87,7 +87,7 @@ export function watchTimers(owner: object, watch: TimerWatcher): void {
       const [callback] = args
       if (typeof callback === 'function')
         args[0] = function (this: NodeJS.Timeout, ...values: unknown[]) {
-          if (isDropped(name === 'setTimeout' && this.hasRef())) realClearTimeout(this)
+          if (isDropped(name === 'setTimeout' && this?.hasRef?.() !== false)) realClearTimeout(this)
           else callback.apply(this, values)
         }
       return Reflect.apply(original, self, args)
