@@ -1,6 +1,5 @@
 // Maelstrom's protocol over standard input and output, shared by all examples in this folder.
 import { randomInt } from 'node:crypto'
-import { createInterface } from 'node:readline'
 
 export const node = { id: '', peers: [] }
 
@@ -26,9 +25,19 @@ export function call(dest, body) {
   })
 }
 
+/** Unlike `node:readline`, this does not split at U+2028 and U+2029, which JSON strings may contain. */
+function onLine(handle) {
+  let unfinished = ''
+  process.stdin.setEncoding('utf8').on('data', (text) => {
+    const lines = (unfinished + text).split('\n')
+    unfinished = lines.pop()
+    for (const line of lines) handle(line)
+  })
+}
+
 /** Responds to each request with the result of its type's handler. */
 export function serve(handlers) {
-  createInterface({ input: process.stdin }).on('line', async (line) => {
+  onLine(async (line) => {
     const { src, body } = JSON.parse(line)
     if ('in_reply_to' in body) return waiting.get(body.in_reply_to)?.(body)
     if (body.type === 'init')

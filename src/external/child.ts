@@ -3,6 +3,7 @@ import { closeSync, mkdtempSync, openSync, writeSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { type Cleaner, startCleaner } from '../processes/cleaner.ts'
+import { splitLines } from '../processes/split-lines.ts'
 import { getStallTimeoutMs } from '../simulator/kernel/activity.ts'
 import { getErrorMessage, UsageError } from '../simulator/kernel/errors.ts'
 import { withoutDeterminismGuard } from '../simulator/simulation/determinism-guard.ts'
@@ -123,7 +124,7 @@ function startSupervisor(): Supervisor {
   let cleaner!: Cleaner
   const channel = new LineChannel(join(folder, 'supervisor'), ({ input, output }) => {
     const ends = [openSync(input, 'r'), openSync(output, 'w')]
-    const source = `(${supervise})(${JSON.stringify(folder)}, ${tickMs})`
+    const source = `(${supervise})(${JSON.stringify(folder)}, ${tickMs}, ${splitLines})`
     cleaner = startCleaner(process.execPath, ['--eval', source], {
       stdio: [...ends, 'inherit', 'lifeline'],
     })

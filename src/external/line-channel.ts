@@ -54,11 +54,13 @@ export class LineChannel {
   }
 
   /**
-   * Writes a line and returns the response, which includes any lines that came with it.
+   * Writes a line of JSON and returns the response, which includes any lines that came with it.
    * @param onWait Called at intervals while there is no response.
    */
   exchange(line: string, timeoutMs: number, onWait?: WaitListener): string | ChannelFailure {
-    return this.write(`${line}\n`, timeoutMs) ?? this.read(timeoutMs, onWait)
+    // A program's `node:readline` would end the line at these characters.
+    const escaped = line.replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')
+    return this.write(`${escaped}\n`, timeoutMs) ?? this.read(timeoutMs, onWait)
   }
 
   close(): void {

@@ -2,6 +2,7 @@
 // It is also their cleaner: when its lifeline closes, as it does even if lightcone is killed, it kills
 // their process groups and exits. The steps of a program do not pass through it.
 
+import type { splitLines } from '../processes/split-lines.ts'
 import type { PipePaths } from './line-channel.ts'
 
 export interface Launch {
@@ -37,12 +38,15 @@ interface Child {
 }
 
 /** Runs from its source text, so it must not refer to any value outside itself. */
-export async function supervise(folder: string, tickMs: number): Promise<void> {
+export async function supervise(
+  folder: string,
+  tickMs: number,
+  split: typeof splitLines,
+): Promise<void> {
   const { spawn } = process.getBuiltinModule('node:child_process')
   const { once } = process.getBuiltinModule('node:events')
   const fs = process.getBuiltinModule('node:fs')
   const { Socket } = process.getBuiltinModule('node:net')
-  const { createInterface } = process.getBuiltinModule('node:readline')
   const timers = process.getBuiltinModule('node:timers/promises')
   const lifelineFd = 3
   const stderrLengthMax = 64_000
@@ -142,7 +146,7 @@ export async function supervise(folder: string, tickMs: number): Promise<void> {
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM']) process.on(signal, () => process.exit())
   process.stdout.on('error', () => process.exit())
   new Socket({ fd: lifelineFd }).on('close', () => process.exit()).resume()
-  for await (const line of createInterface({ input: process.stdin }))
+  for await (const line of split(process.stdin.setEncoding('utf8')))
     process.stdout.write(`${JSON.stringify(await handle(JSON.parse(line)))}\n`)
   process.exit()
 }

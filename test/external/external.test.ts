@@ -41,6 +41,11 @@ describe('an external node', { tags: 'posix' }, () => {
     expect(run(counter({ flaw: 'logs' }), { payload }).states.c1.replies[3].payload).toBe(payload)
   })
 
+  it('gets U+2028 and U+2029 within one line, also through node:readline', () => {
+    const payload = 'a\u2028b\\\u2029c'
+    expect(run(counter(), { payload }).states.c1.replies[3].payload).toBe(payload)
+  })
+
   it('resumes from a checkpoint after its process has moved on', () => {
     const simulation = new Simulation(createCounting(counter()), { seed: 1, rewindable: true })
     simulation.steps(4)

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { expect, onTestFinished, test } from 'vitest'
 import { supervise } from '../../src/external/supervisor.ts'
+import { splitLines } from '../../src/processes/split-lines.ts'
 
 test('a supervisor exits if lightcone ended before its request for a start was read', {
   tags: ['posix', 'slow'],
@@ -14,7 +15,7 @@ test('a supervisor exits if lightcone ended before its request for a start was r
   // No process has these open, as after the end of lightcone.
   const pipes = { input: join(folder, 'in'), output: join(folder, 'out') }
   execFileSync('mkfifo', Object.values(pipes))
-  const source = `(${supervise})(${JSON.stringify(folder)}, 200)`
+  const source = `(${supervise})(${JSON.stringify(folder)}, 200, ${splitLines})`
   const supervisor = spawn(process.execPath, ['--eval', source], {
     stdio: ['pipe', 'pipe', 'inherit', 'pipe'],
   })
@@ -22,7 +23,8 @@ test('a supervisor exits if lightcone ended before its request for a start was r
     supervisor.kill('SIGKILL')
     rmSync(folder, { recursive: true, force: true })
   })
-  const launch = { command: ['sleep', '60'], cwd: tmpdir(), env: process.env, showsStderr: false }
+  const env = { ...process.env, SEPARATORS: '\u2028\u2029' }
+  const launch = { command: ['sleep', '60'], cwd: tmpdir(), env, showsStderr: false }
   supervisor.stdin!.write(`${JSON.stringify({ type: 'start', id: 1, launch, pipes })}\n`)
   // Without an error, the program is among those that the supervisor kills as it exits.
   expect(await once(createInterface({ input: supervisor.stdout! }), 'line')).toEqual(['{}'])

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 import { explain, type Scenario, scenario, simulate } from '../../src/engine.ts'
 import { type MaelstromOptions, maelstrom } from '../../src/entries/maelstrom.ts'
@@ -174,4 +175,11 @@ it('nodes can be named from n0', () => {
     'n11',
     'n12',
   ])
+})
+
+it('the examples read U+2028 and U+2029 under a real Node.js', { tags: 'slow' }, () => {
+  const src = 'c\u2028\u2029'
+  const input = `${JSON.stringify({ src, body: { type: 'generate', msg_id: 1 } })}\n`
+  const output = execFileSync(process.execPath, ['examples/maelstrom/ids.js'], { input })
+  expect(JSON.parse(String(output))).toMatchObject({ dest: src, body: { type: 'generate_ok' } })
 })

@@ -5,8 +5,8 @@
 //
 // With the argument `unconfined`, for an answer that runs a program, none of these barriers exists.
 
-import { createInterface } from 'node:readline'
 import { Worker } from 'node:worker_threads'
+import { splitLines } from '../../processes/split-lines.ts'
 
 export interface SandboxRequest {
   /** They run in order, and the last gives the value. */
@@ -86,7 +86,7 @@ setInterval(() => reply(findExceededLimit()), POLL_INTERVAL_MS)
 // Ctrl-C reaches this process too. The command decides when it ends.
 process.on('SIGINT', () => {})
 
-for await (const line of createInterface({ input: process.stdin })) {
+for await (const line of splitLines(process.stdin.setEncoding('utf8'))) {
   const { scripts, cpuSecondsMax, megabytesMax }: SandboxRequest = JSON.parse(line)
   const start = process.cpuUsage()
   findExceededLimit = () => {

@@ -1,7 +1,7 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { createInterface } from 'node:readline'
+import { splitLines } from '../../processes/split-lines.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { bundleCompiler, bundleEngine, bundleSandbox } from './sandbox-bundles.ts'
@@ -85,7 +85,7 @@ export async function startSandbox(kind: SandboxKind = 'engine'): Promise<Sandbo
     ([code, signal]) => explainEnd(code, signal, errorOutput),
     (error) => error,
   )
-  const replies = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
+  const replies = splitLines(child.stdout.setEncoding('utf8'))
 
   async function run(scripts: readonly string[], cpuSecondsMax: number): Promise<string> {
     const request: SandboxRequest = { scripts, cpuSecondsMax, megabytesMax: MEMORY_LIMIT_MB }

@@ -1,7 +1,6 @@
 import { createReadStream } from 'node:fs'
-import { createInterface } from 'node:readline'
-import { Readable } from 'node:stream'
 import { isFile } from '../../corpus/project.ts'
+import { splitLines } from '../../processes/split-lines.ts'
 import { shorten } from '../../simulator/data/format.ts'
 import { fromJsonValue, toJsonValue } from '../../simulator/data/serialize.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -43,10 +42,9 @@ export async function* readLines(
 ): AsyncGenerator<{ readonly text: string; readonly location: string }> {
   if (!isFile(path))
     throw new UsageError(`Expected ${description}, got '${path}', which is not a file.`)
-  const input = Readable.from(decodeText(read(path)))
   let number = 0
   try {
-    for await (const line of createInterface({ input, crlfDelay: Infinity })) {
+    for await (const line of splitLines(decodeText(read(path)))) {
       number++
       const text = line.trim()
       if (text !== '') yield { text, location: `${path}, line ${number}` }

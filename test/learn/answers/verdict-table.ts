@@ -41,6 +41,10 @@ const globals: VerdictRow[] = [
     'not a function',
   ],
   ['console.table', inHandler('console.table([])'), 'console.table is not a function'],
+  [
+    'U+2028 and U+2029',
+    inHandler("console.log('a\u2028b\u2029c')", "/* a\u2028b */ console.log('a\u2029b')"),
+  ],
   ['eval', atTop("eval('1')"), 'EvalError'],
   ['a changed built-in', atTop('Array.prototype.last = 1'), 'not extensible'],
   ['WebAssembly', atTop('new WebAssembly.Module(new Uint8Array([0, 97, 115, 109, 1, 0, 0, 0]))')],

@@ -19,6 +19,10 @@ describe('a sandbox', { tags: 'slow' }, () => {
     expect(error).not.toBeInstanceOf(GraderError)
   })
 
+  it('passes U+2028 and U+2029 in both directions', async () => {
+    expect(await (await start()).run(["'a\u2028b\u2029c'"], 60)).toBe('a\u2028b\u2029c')
+  })
+
   it('keeps the memory limit if the grader itself uses more', async () => {
     const ballast = new Uint8Array(1500 * 2 ** 20).fill(1)
     const sandbox = await start()

@@ -2,8 +2,8 @@
 
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
-import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
+import { splitLines } from '../../../processes/split-lines.ts'
 import { exitCodes } from '../../exit-codes.ts'
 import { InputWatcher } from './input-watcher.ts'
 import type { RoundRequest, RoundResult } from './round.ts'
@@ -26,9 +26,7 @@ export class RoundProcess {
       stdio: ['ignore', 'inherit', 'pipe', 'pipe', 'ipc'],
     })
     this.exited = once(this.child, 'exit')
-    createInterface({ input: this.child.stdio[3] as Readable }).on('line', (line) =>
-      this.inputs.add(JSON.parse(line)),
-    )
+    this.watchInputs(this.child.stdio[3] as Readable)
     let stderr = ''
     this.child.stderr!.setEncoding('utf8').on('data', (text: string) => {
       process.stderr.write(text)
@@ -63,5 +61,10 @@ export class RoundProcess {
     this.onResult = () => {}
     this.child.kill('SIGKILL')
     await this.exited
+  }
+
+  private async watchInputs(reports: Readable): Promise<void> {
+    for await (const line of splitLines(reports.setEncoding('utf8')))
+      this.inputs.add(JSON.parse(line))
   }
 }

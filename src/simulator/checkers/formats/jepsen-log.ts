@@ -2,7 +2,7 @@ import { parseEdn } from './edn.ts'
 import { checkLength, createLineError, excerpt, type Form, type FormReader } from './form.ts'
 
 /** Matches process, type, function and value, separated by whitespace, after any logger prefix. */
-const operationLine = /(?:^|\s)("[^"]*"|[^\s"]+)\s+:(invoke|ok|fail|info)\s+(:?)(\S+)(?:\s+(.*))?$/
+const operationLine = /(?:^|\s)("[^"]*"|[^\s"]+)\s+:(invoke|ok|fail|info)\s+(:?)(\S+)(?:\s+(.*))?$/s
 
 /** Process names that cannot be mistaken for an ordinary word in a log message. */
 const unmistakableProcess = /^(?:-?\d+|:[\w.-]+|nil)$/
@@ -49,7 +49,7 @@ export class JepsenLogReader implements FormReader {
   private read(line: string): readonly Form[] {
     this.line++
     const [, name, type, keywordPrefix, f = '', value] = operationLine.exec(line.trimEnd()) ?? []
-    const process = name?.replace(/^"(.*)"$/, '$1')
+    const process = name?.replace(/^"(.*)"$/s, '$1')
     // "WARN got :fail response" is not an operation, but "alice :invoke :read" is.
     const isOperation =
       process !== undefined &&

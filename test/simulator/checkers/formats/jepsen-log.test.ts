@@ -11,6 +11,7 @@ function parseInChunks(text: string, length = text.length) {
 
 describe("Jepsen's log", () => {
   it.each([
+    ['0 :ok :read "a\u2028b"', { process: '0', type: 'ok', f: 'read', value: 'a\u2028b' }],
     ['0\t:invoke\t:read\tnil', { process: '0', type: 'invoke', f: 'read', value: null }],
     [
       'INFO  jepsen.util - 12\t:ok\t:cas\t[3 0]',
