@@ -122,6 +122,43 @@ describe('editing', () => {
     await student.page.waitForSelector('[aria-busy=false] .verdict.passed')
   })
 
+  test('a failure is shown only beside its text', async () => {
+    const { page } = student
+    const countFailures = () => page.locator('.verdict.failed').count()
+    await student.solve('time/one')
+    const other = await openTab('time/one')
+    for (const change of [
+      () => student.click('Restore the answer that passed'),
+      () => student.click('Start over'),
+      () => other.type('// From another tab'),
+      () => other.import({ 'one.ts': solved }),
+      () => page.keyboard.press('x'),
+    ]) {
+      await student.type(unsolved)
+      await page.keyboard.press('Control+Enter')
+      await page.waitForSelector('[aria-busy=false] .verdict.failed')
+      await expect.poll(() => other.readEditor()).toBe(unsolved)
+      await change()
+      await expect.poll(countFailures).toBe(0)
+      await other.open('time/one')
+    }
+    await page.keyboard.press('Backspace')
+    await expect.poll(countFailures).toBe(1)
+    await page.keyboard.press('ControlOrMeta+z')
+    await expect.poll(countFailures).toBe(0)
+  })
+
+  test('a failure that arrives after an edit is not shown', async () => {
+    await student.type(unsolved)
+    await student.page.evaluate(`
+      document.querySelector('.bar .primary').click()
+      document.querySelector('.bar .quiet:last-child').click()`)
+    await student.page.waitForSelector('[aria-busy=false]')
+    expect(await student.page.locator('.verdict').count()).toBe(0)
+    await student.type(unsolved)
+    await student.page.waitForSelector('.verdict.failed')
+  })
+
   test('a pass belongs to the text that ran, not to one typed meanwhile', async () => {
     await student.type(solved)
     await student.page.evaluate(`
@@ -213,6 +250,30 @@ describe('importing', () => {
     expect(await student.readEditor()).toBe(unsolved)
   })
 
+  test('an empty file leaves an untouched exercise', async () => {
+    for (const text of ['', ' \n'])
+      expect(await student.import({ 'one.ts': text })).toMatch(/^Skipped/)
+    await student.open('time/one')
+    expect(await student.readEditor()).toBe(starter)
+  })
+
+  test.each(['a', 'z'])(
+    'of two downloads, the one that passed is current (%s.zip)',
+    async (name) => {
+      const zip = (text: string, done: string[]) =>
+        createZip({ 'time/one.ts': text, 'progress.json': formatProgress(done) })
+      const files = [
+        ['m.zip', zip(unsolved, [])],
+        [`${name}.zip`, zip(solved, ['time/one'])],
+      ] as const
+      const status = await student.import(Object.fromEntries(files.toSorted()))
+      expect(status).toContain('another answer too, now under Earlier versions: time/one.')
+      expect(await student.countDone()).toBe(1)
+      await student.open('time/one')
+      expect(await student.readVersions()).toEqual([unsolved])
+    },
+  )
+
   test('"done" follows the imported texts, whatever the progress file claims', async () => {
     const zip = createZip({
       'progress.json': formatProgress(['time/one']),
@@ -245,7 +306,9 @@ describe('importing', () => {
       '__MACOSX/My work/space/two.ts': '\0\u0005',
       'My work/time/._one.ts': '\0\u0005',
     })
-    expect(await student.import({ 'ANSWERS.ZIP': zip })).toBe('Imported: time/one, time/two.')
+    expect(await student.import({ 'ANSWERS.ZIP': zip })).toBe(
+      'Imported: time/one, time/two.\nThe files have another answer too, now under Earlier versions: time/one.',
+    )
     expect(await student.countDone()).toBe(2)
     const files = readZip(await student.download())
     expect([files['time/one.ts'], files['time/two.ts']]).toEqual([solved, solved])

@@ -76,35 +76,39 @@ export async function readAnswerFiles(
     else return true
     return false
   }
-  const files: [path: string, bytes: Uint8Array][] = []
+  const files: { path: string; bytes: Uint8Array; zip?: File }[] = []
   for (const upload of uploads) {
     const isZip = ZIP_FILE.test(upload.name)
     try {
       if (!isZip && !isWanted(upload.name, upload.size)) continue
       const bytes = new Uint8Array(await upload.arrayBuffer())
-      if (isZip) files.push(...unzip(bytes, isWanted))
-      else files.push([upload.name, bytes])
+      if (isZip) files.push(...unzip(bytes, isWanted).map((file) => ({ ...file, zip: upload })))
+      else files.push({ path: upload.name, bytes })
     } catch (error) {
       problems.push(`${upload.name} cannot be read: ${(error as Error).message}.`)
     }
   }
   const answers = []
   const versions = []
-  const progress = []
+  const progress: (Work['progress'][number] & { zip: File | undefined })[] = []
   // A copy in a folder such as `backup` has the longer path.
-  for (const [path, bytes] of sortBy(files, ([each]) => each.length)) {
+  for (const { path, bytes, zip } of sortBy(files, (file) => file.path.length)) {
     const text = normalizeText(legacyHookDecode(bytes))
     const name = listOwners(path, names)[0]!
     const version = parseVersionPath(path)
     try {
-      if (isProgress(path)) progress.push(requireCourse(parseProgress(text), names))
+      if (isProgress(path)) progress.push({ ...requireCourse(parseProgress(text), names), zip })
       else if (version !== null) versions.push({ ...version, name, text })
-      else answers.push({ name, text })
+      else answers.push({ name, text, zip })
     } catch (error) {
       problems.push(`${path} cannot be read: ${(error as Error).message}.`)
     }
   }
-  return { answers, versions, progress, problems, unknownPaths }
+  // Of an older and a newer download, prefer the one in which the exercise was done.
+  const doneFirst = sortBy(answers, ({ name, zip }) =>
+    progress.some((each) => each.zip === zip && each.done.includes(name)) ? 0 : 1,
+  )
+  return { answers: doneFirst, versions, progress, problems, unknownPaths }
 }
 
 /** Returns a text as the editor holds it. */
@@ -134,10 +138,7 @@ function unzip(zip: Uint8Array, isWanted: (path: string, size: number) => boolea
   const files = unzipSync(zip, {
     filter: ({ name, originalSize }) => isWanted(toMemberPath(name), originalSize),
   })
-  return Object.entries(files).map(([name, bytes]): [string, Uint8Array] => [
-    toMemberPath(name),
-    bytes,
-  ])
+  return Object.entries(files).map(([name, bytes]) => ({ path: toMemberPath(name), bytes }))
 }
 
 function isProgress(path: string): boolean {

@@ -134,11 +134,14 @@ async function importFiles(classroom: Classroom, files: readonly File[]): Promis
 function importWork(classroom: Classroom, { answers, versions = [], progress }: Work): string[] {
   const { store } = classroom
   const outcomes = new Map<string, ImportOutcome>()
+  const ambiguous = new Set<string>()
   batch(() => {
     for (const { name, text } of answers) {
       const isOtherCopy = (outcomes.get(name) ?? 'starter') !== 'starter'
       if (!isOtherCopy) outcomes.set(name, store.importAnswer(name, text))
       else if (store.isNew(name, text)) store.storage.keepVersion(name, text, 'imported')
+      if (isOtherCopy && text !== store.getAnswer(name) && !store.isStarter(name, text))
+        ambiguous.add(name)
     }
     for (const { name, ...version } of versions) store.importVersion(name, version)
     for (const each of progress) store.importProgress(each)
@@ -147,6 +150,11 @@ function importWork(classroom: Classroom, { answers, versions = [], progress }: 
     listTitles(classroom, label, (name) => outcomes.get(name) === outcome),
   )
   messages.push(
+    ...listTitles(
+      classroom,
+      'The files have another answer too, now under Earlier versions',
+      (name) => ambiguous.has(name),
+    ),
     ...listTitles(classroom, 'Restored under Earlier versions', (name) =>
       versions.some((version) => version.name === name),
     ),

@@ -3,6 +3,8 @@ import {
   type Completion,
   type CompletionContext,
   type CompletionResult,
+  type CompletionSource,
+  ifNotIn,
 } from '@codemirror/autocomplete'
 import { linter } from '@codemirror/lint'
 import type { Extension } from '@codemirror/state'
@@ -31,7 +33,7 @@ async function loadTypeScriptSupport(): Promise<Extension> {
   ])
   const types = await wrap<OpenFile>(new TypesWorker())(compiler, files)
   return [
-    autocompletion({ override: [(context) => complete(types, context)] }),
+    offerCompletions((context) => complete(types, context)),
     linter(async ({ state }) =>
       (await types.getDiagnostics(state.doc.toString())).map((problem) => ({
         ...problem,
@@ -84,16 +86,22 @@ function createNameCompletion({ exports, context }: SiteNames): Extension {
     )
   const exportOptions = options(exports)
   const contextOptions = options(context)
+  return offerCompletions((cursor) => {
+    const member = cursor.matchBefore(/\bctx\.\w*/)
+    if (member)
+      return { from: member.from + 'ctx.'.length, options: contextOptions, validFor: /^\w*$/ }
+    const word = cursor.matchBefore(/(?<![.\w])\w+/)
+    return word && { from: word.from, options: exportOptions, validFor: /^\w*$/ }
+  })
+}
+
+/** Lists the names that start with the typed word. None is selected, so Enter ends the line. */
+function offerCompletions(source: CompletionSource): Extension {
+  const prose = ['LineComment', 'BlockComment', 'String', 'TemplateString', 'RegExp']
   return autocompletion({
-    override: [
-      (cursor) => {
-        const member = cursor.matchBefore(/\bctx\.\w*/)
-        if (member)
-          return { from: member.from + 'ctx.'.length, options: contextOptions, validFor: /^\w*$/ }
-        const word = cursor.matchBefore(/(?<![.\w])\w+/)
-        return word && { from: word.from, options: exportOptions, validFor: /^\w*$/ }
-      },
-    ],
+    override: [ifNotIn(prose, source)],
+    selectOnOpen: false,
+    filterStrict: true,
   })
 }
 

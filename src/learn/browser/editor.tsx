@@ -1,6 +1,6 @@
-import { indentWithTab } from '@codemirror/commands'
-import { javascript } from '@codemirror/lang-javascript'
-import { syntaxHighlighting } from '@codemirror/language'
+import { indentWithTab, insertNewline } from '@codemirror/commands'
+import { typescriptLanguage } from '@codemirror/lang-javascript'
+import { LRLanguage, syntaxHighlighting } from '@codemirror/language'
 import { EditorState, Prec, StateEffect } from '@codemirror/state'
 import { EditorView, keymap } from '@codemirror/view'
 import { classHighlighter } from '@lezer/highlight'
@@ -13,9 +13,17 @@ import { loadLanguageSupport } from './completion.ts'
 import type { Lesson } from './lesson.ts'
 import { findChange } from './text-change.ts'
 
-const highlighting = [javascript({ typescript: true }), syntaxHighlighting(classHighlighter)]
+/** TypeScript without its rules that close brackets, re-indent lines and insert snippets. */
+const language = LRLanguage.define({
+  parser: typescriptLanguage.parser,
+  languageData: {
+    closeBrackets: { brackets: [] },
+    commentTokens: { line: '//', block: { open: '/*', close: '*/' } },
+  },
+})
+const highlighting = [language, syntaxHighlighting(classHighlighter)]
 
-/** The code editor for an exercise's answer. */
+/** The code editor for an exercise's answer. It holds exactly what the student types. */
 export function Editor({
   contents,
   lesson,
@@ -29,10 +37,20 @@ export function Editor({
       parent: container.current!,
       doc: lesson.text.value,
       extensions: [
+        keymap.of([{ key: 'Enter', run: insertNewline, shift: insertNewline }, indentWithTab]),
         basicSetup,
-        keymap.of([indentWithTab]),
+        // By default, Escape frees Tab for two seconds, and not at all if it has closed a list.
+        EditorView.domEventObservers({
+          keyup: ({ key }, target) => {
+            if (key === 'Escape') target.setTabFocusMode(Infinity)
+          },
+        }),
         highlighting,
-        EditorView.contentAttributes.of({ 'aria-label': 'Your file', tabindex: '0' }),
+        EditorView.contentAttributes.of({
+          'aria-label': 'Your file',
+          'aria-describedby': 'editor-keys',
+          tabindex: '0',
+        }),
         EditorView.updateListener.of(({ docChanged, changes, startState, state }) => {
           if (!docChanged || state.doc.toString() === lesson.text.peek()) return
           let replaced = ''
@@ -60,7 +78,14 @@ export function Editor({
       view.destroy()
     }
   }, [contents, lesson])
-  return <div class="editor" ref={container} />
+  return (
+    <>
+      <div class="editor" ref={container} />
+      <p id="editor-keys">
+        <kbd>Tab</kbd> indents. To leave the editor, press <kbd>Esc</kbd> and then <kbd>Tab</kbd>.
+      </p>
+    </>
+  )
 }
 
 /** A read-only code listing. */

@@ -14,7 +14,7 @@ export interface Lesson {
   readonly exercise: SiteExercise
   /** The editor's contents. */
   readonly text: ReadonlySignal<string>
-  /** The latest attempt. A pass is shown only with the text that passed. */
+  /** The latest attempt, while the editor holds the text that it graded. */
   readonly attempt: ReadonlySignal<BrowserAttempt | null>
   readonly isRunning: ReadonlySignal<boolean>
   readonly isDone: ReadonlySignal<boolean>
@@ -43,11 +43,7 @@ export function createLesson(
 
   const text = computed(() => store.getAnswer(name) ?? exercise.start)
   const hintsRevealed = computed(() => store.countHints(name))
-  const attempt = computed(() => {
-    if (latest.value === null) return null
-    const isOutdated = latest.value.attempt.verdict.passed && latest.value.text !== text.value
-    return isOutdated ? null : latest.value.attempt
-  })
+  const attempt = computed(() => (latest.value?.text === text.value ? latest.value.attempt : null))
 
   function edit(newText: string, replaced: string): void {
     const before = deletions?.after === text.value ? deletions.before : text.value

@@ -23,14 +23,16 @@ interface OutcomeProps {
 export function Outcome({ classroom, lesson, exerciseIndex }: OutcomeProps): JSX.Element {
   const attempt = lesson.attempt.value
   const element = useRef<HTMLDivElement>(null)
-  // A long file would push the result off screen.
+  const isRunning = lesson.isRunning.value
+  // A long file would push the result off screen. A result that an undo brings back does not scroll.
   useEffect(() => {
-    if (attempt) element.current!.scrollIntoView({ block: 'nearest', behavior: 'smooth' })
-  }, [attempt])
+    if (attempt && !isRunning)
+      element.current!.scrollIntoView({ block: 'nearest', behavior: 'smooth' })
+  }, [isRunning])
   const next = classroom.findNextUnsolved(exerciseIndex)
   return (
-    <div class="outcome" ref={element} aria-live="polite" aria-busy={lesson.isRunning.value}>
-      {lesson.isRunning.value && <p class="running">Running it …</p>}
+    <div class="outcome" ref={element} aria-live="polite" aria-busy={isRunning}>
+      {isRunning && <p class="running">Running it …</p>}
       {attempt && <VerdictReport verdict={attempt.verdict} />}
       {attempt?.verdict.run && attempt.script && (
         <RunDialog
