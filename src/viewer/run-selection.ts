@@ -117,11 +117,13 @@ export class RunSelection {
   }
 }
 
-function createBranch({ recording, live }: ShownRun, changes: readonly Change[]): Branch {
+function createBranch(baseline: ShownRun, changes: readonly Change[]): Branch {
+  // The baseline may check only the property of its failure, but a change can violate any other.
+  const live = baseline.live!.restrictTo(null)
   try {
-    const plan = applyChanges(recording.plan, changes, live!)
-    const recorded = live!.record(plan)
-    const isUndecided = recorded.verdict === 'passed' && live!.decide(plan) === 'undecided'
+    const plan = applyChanges(baseline.recording.plan, changes, live)
+    const recorded = live.record(plan)
+    const isUndecided = recorded.verdict === 'passed' && live.decide(plan) === 'undecided'
     const verdict = isUndecided ? 'undecided' : recorded.verdict
     return { run: createShownRun('branch', { ...recorded, verdict }, live) }
   } catch (error) {

@@ -142,6 +142,27 @@ test('a lost reply can be made to arrive, in the shrunk run and in the original'
   await page.close()
 })
 
+test('a branch checks every property, and so do its command and its plan', async () => {
+  const source = createBank('network: { loss: percent(50) }')
+    .replace('import { always,', 'import { always, eventually,')
+    .replace('holds: [', "holds: [eventually('paid', bank, ([{ balance }]) => balance > 0), ")
+  command.write('both.ts', source)
+  const { page } = await open(['replay', 'both.ts', '--seed', '2'])
+  const args = await readArguments(page)
+  const crash = { type: 'inject', timed: { at: 0, fault: { type: 'crash', node: 'bank' } } }
+  const hash = `event=0&run=branch&base=shrunk&change=${JSON.stringify(crash)}`
+  // The page of a saved failure checks one property even in its original run.
+  const saved = await open(args, `#${hash.replace('&base=shrunk', '')}`)
+  await page.evaluate(`location.hash = '${hash}'`)
+  for (const each of [page, saved.page]) {
+    await each.getByText('Instead of “paid once”, “paid” is violated').waitFor()
+    const injected = await replay([...args, '--inject', 'at 0ms crash bank'])
+    expect(injected).toEqual(await readShownRun(each))
+    await expectRepeated(each, 'violated')
+    await each.close()
+  }
+})
+
 test('a conditional fault can be removed', async () => {
   const args = ['replay', 'conditional.ts', '--seed', '1']
   const { page, problems } = await open(args)

@@ -73,6 +73,8 @@ export async function runWhatIf(
     run.verdict,
     listRunDiagnostics(scenario, run),
   )
+  // A violation may end the run before the other properties are decided.
+  const reason = violated.length > 0 ? ', which violates another property' : ''
   const changes = [
     ...change.without.map((part) => `without ${part}`),
     ...change.inject.map(describeTimedFault),
@@ -84,9 +86,9 @@ export async function runWhatIf(
       ...previousViolations
         .filter((name) => !violated.includes(name))
         .map((name) =>
-          verdict === 'undecided'
-            ? colorize('yellow', `? '${name}' is undecided in the changed run.`)
-            : colorize('green', `✓ '${name}' holds in the changed run.`),
+          verdict === 'passed'
+            ? colorize('green', `✓ '${name}' holds in the changed run.`)
+            : colorize('yellow', `? '${name}' is undecided in the changed run${reason}.`),
         ),
       ...run.violations.flatMap((violation) => describeViolation(violation)),
       formatRunSummary(run),

@@ -37,8 +37,8 @@ export interface LiveScenario {
   extend(plan: Plan): Plan
   /** The conditional faults that a plan enables. */
   conditions(plan: Plan): Condition[]
-  /** The same scenario with only this property checked. */
-  restrictTo(property: string): LiveScenario
+  /** The same scenario with only this property checked, or with all of them for `null`. */
+  restrictTo(property: string | null): LiveScenario
 }
 
 /** @param property The only property to check, as for a saved failure; `null` to check all. */
@@ -50,7 +50,7 @@ export function liveScenario(scenario: Scenario, property: string | null): LiveS
     record: (plan) => recordRun(checked, plan),
     hash: (plan) => simulate(checked, { plan }).hash,
     fails: (plan, property) =>
-      simulate(restrictToProperty(checked, property), { plan, messages: 'trusted' }).violations
+      simulate(restrictToProperty(scenario, property), { plan, messages: 'trusted' }).violations
         .length > 0,
     rewinder: (plan) => new Rewinder(checked, plan),
     plan: (seed) => planOf(checked, seed),

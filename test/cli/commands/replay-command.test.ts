@@ -209,6 +209,19 @@ describe('lightcone replay with a modified plan', () => {
     expect(again.out).toContain('  fault#1: at 15 ms crash n2 for 1 ms\n')
   })
 
+  it.each([
+    ['--without', 'n1'],
+    ['--inject', 'at 0ms crash n1'],
+  ])('%s checks every property of a saved failure', { tags: 'slow' }, async (...change) => {
+    const served = "eventually('served', player, (all) => all.some(({ balls }) => balls > 0))"
+    const source = createScenarioSource(10).replace('{ always,', '{ always, eventually,')
+    command.write('served.ts', source.replace('holds: [', `holds: [${served}, `))
+    const saved = encodeToken({ ...parseToken(token), scenario: 'served.ts' })
+    const { code, out } = await command.run(['replay', saved, ...change])
+    expect([code, out]).toEqual([1, expect.stringContaining('✗ served')])
+    expect(out).not.toContain('holds in the changed run')
+  })
+
   it('works with a seed', async () => {
     const { code, out } = await command.run(['replay', 'ball.ts', '--seed', '1', '--without', 'n2'])
     expect(code).toBe(0)

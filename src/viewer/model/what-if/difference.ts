@@ -1,5 +1,6 @@
 import { sortBy } from '../../../simulator/data/collections.ts'
 import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
+import type { Violation } from '../../../simulator/simulation/properties/violation.ts'
 import type { LaneMark } from '../lane-marks.ts'
 import type { ShownRun } from '../shown-run.ts'
 
@@ -32,25 +33,26 @@ function compareViolations({ recording }: ShownRun, baseline: ShownRun): string[
     return [
       `Undecided: no violation is found up to ${formatTime(endedAt)}, but the check is incomplete.`,
     ]
-  const [current] = violations
-  const [previous] = baseline.recording.violations
-  if (current === undefined)
-    return [
-      previous === undefined ? 'Nothing is violated either.' : 'Nothing is violated any more.',
-    ]
+  const before = baseline.recording.violations
+  if (violations.length === 0)
+    return [before.length === 0 ? 'Nothing is violated either.' : 'Nothing is violated any more.']
+  const findIn = (all: readonly Violation[], { property }: Violation) =>
+    all.find((other) => other.property === property)
+  const gone = before.find((violation) => !findIn(violations, violation))
+  // An expected violation does not end a run, so there may be several.
+  return violations.map((current) => compareViolation(current, findIn(before, current) ?? gone))
+}
+
+function compareViolation(current: Violation, previous: Violation | undefined): string {
   const headline = current.message.split('\n')[0]!.replace(/\.$/, '')
   const violated = `“${current.property}” is violated`
-  if (previous === undefined) return [`Now ${violated}, at ${formatTime(current.at)}: ${headline}.`]
+  if (previous === undefined) return `Now ${violated}, at ${formatTime(current.at)}: ${headline}.`
   if (current.property !== previous.property)
-    return [
-      `Instead of “${previous.property}”, ${violated}, at ${formatTime(current.at)}: ${headline}.`,
-    ]
+    return `Instead of “${previous.property}”, ${violated}, at ${formatTime(current.at)}: ${headline}.`
   if (current.at === previous.at && current.message === previous.message)
-    return [`As before, ${violated} in the same way.`]
+    return `As before, ${violated} in the same way.`
   const instead = current.at === previous.at ? '' : ` instead of ${formatTime(previous.at)}`
-  return [
-    `“${current.property}” is still violated, at ${formatTime(current.at)}${instead}: ${headline}.`,
-  ]
+  return `“${current.property}” is still violated, at ${formatTime(current.at)}${instead}: ${headline}.`
 }
 
 /** Compares the first leader after the divergence or, if there is none, the final roles. */

@@ -62,3 +62,16 @@ it('does not present a branch that stops early as a pass', () => {
   const stopped = { run: createShownRun('', recording, live), marks: null }
   expect(describeDifference(stopped, stopped, 0)).toEqual([expect.stringMatching(/^Undecided: /)])
 })
+
+it('reports a new violation after one that recurs', () => {
+  const recording = liveScenario(commitWorld, null).record(planOf(commitWorld, 1))
+  const violating = (...properties: string[]) => {
+    const violations = properties.map((property) => ({ property, at: 1, message: 'wrong' }))
+    const run = createShownRun('', { ...recording, violations } as typeof recording, null)
+    return { run, marks: null }
+  }
+  expect(describeDifference(violating('expected', 'other'), violating('expected'), 0)).toEqual([
+    expect.stringMatching(/^As before, “expected”/),
+    expect.stringMatching(/^Now “other”/),
+  ])
+})

@@ -17,6 +17,10 @@ const live = liveScenario(raftWorld, null)
 const run = createShownRun('', live.record(planOf(raftWorld, 1)), live)
 const [violation] = run.recording.violations
 
+it('checks any property, even if the page opens on another', { tags: 'slow' }, () => {
+  expect(live.restrictTo('no-crash').fails(run.recording.plan, violation!.property)).toBe(true)
+})
+
 it('finds when the failure became inevitable, and the most decisive event', {
   tags: 'slow',
 }, async () => {
