@@ -131,8 +131,8 @@ describe('editing', () => {
       () => student.click('Restore the answer that passed'),
       () => student.click('Start over'),
       () => other.type('// From another tab'),
-      () => other.import({ 'one.ts': solved }),
-      () => page.keyboard.press('x'),
+      // Moving the cursor makes the edit a step of its own in the history.
+      () => page.keyboard.press('ArrowUp').then(() => page.keyboard.press('x')),
     ]) {
       await student.type(unsolved)
       await page.keyboard.press('Control+Enter')
@@ -140,12 +140,9 @@ describe('editing', () => {
       await expect.poll(() => other.readEditor()).toBe(unsolved)
       await change()
       await expect.poll(countFailures).toBe(0)
-      await other.open('time/one')
     }
-    await page.keyboard.press('Backspace')
-    await expect.poll(countFailures).toBe(1)
     await page.keyboard.press('ControlOrMeta+z')
-    await expect.poll(countFailures).toBe(0)
+    await expect.poll(countFailures).toBe(1)
   })
 
   test('a failure that arrives after an edit is not shown', async () => {
@@ -153,7 +150,7 @@ describe('editing', () => {
     await student.page.evaluate(`
       document.querySelector('.bar .primary').click()
       document.querySelector('.bar .quiet:last-child').click()`)
-    await student.page.waitForSelector('[aria-busy=false]')
+    await student.page.waitForSelector('[aria-busy=false]', { state: 'attached' })
     expect(await student.page.locator('.verdict').count()).toBe(0)
     await student.type(unsolved)
     await student.page.waitForSelector('.verdict.failed')

@@ -82,7 +82,7 @@ describe.each([
     await student.type('')
     for (const line of text.split('\n')) {
       await page.keyboard.type(line)
-      await pause()
+      if (/\w$/.test(line)) await pause()
       await page.keyboard.press('Enter')
     }
     expect(await student.readEditor()).toBe(`${text}\n`)
