@@ -130,10 +130,10 @@ describe('what 0.10.0 stored', () => {
   }
 
   /** Of the four that the release calls done, one was then changed, and one started over. */
-  async function expectWholeWork(): Promise<void> {
+  async function expectWholeWork(expected = answers): Promise<void> {
     expect(await student.countDone()).toBe(2)
     const { 'progress.json': saved, ...files } = readZip(await student.download())
-    expect(files).toEqual(answers)
+    expect(files).toEqual(expected)
     expect(JSON.parse(saved!)).toEqual({
       ...JSON.parse(progress!),
       done: ['messages/the-first-message', 'messages/a-lost-message'],
@@ -147,8 +147,10 @@ describe('what 0.10.0 stored', () => {
     await expectWholeWork()
     expect(await student.page.evaluate('({ ...localStorage })')).toMatchObject(items)
     await student.page.evaluate('localStorage.clear()')
-    await student.import({ 'lightcone-course.zip': read('lightcone-course.zip') })
-    await expectWholeWork()
+    const status = await student.import({ 'lightcone-course.zip': read('lightcone-course.zip') })
+    const { 'clocks/whose-clock.ts': emptied, ...written } = answers
+    expect([emptied, status]).toEqual(['', expect.stringMatching(/^Skipped.*: Clock skew/m)])
+    await expectWholeWork(written)
   })
 
   test('it is carried over if the rebuild that replaces its site changes the title', async () => {

@@ -137,11 +137,14 @@ function importWork(classroom: Classroom, { answers, versions = [], progress }: 
   const ambiguous = new Set<string>()
   batch(() => {
     for (const { name, text } of answers) {
+      if (text.trim() === '' || store.isStarter(name, text)) {
+        if (!outcomes.has(name)) outcomes.set(name, 'starter')
+        continue
+      }
       const isOtherCopy = (outcomes.get(name) ?? 'starter') !== 'starter'
       if (!isOtherCopy) outcomes.set(name, store.importAnswer(name, text))
       else if (store.isNew(name, text)) store.storage.keepVersion(name, text, 'imported')
-      if (isOtherCopy && text !== store.getAnswer(name) && !store.isStarter(name, text))
-        ambiguous.add(name)
+      if (isOtherCopy && text !== store.getAnswer(name)) ambiguous.add(name)
     }
     for (const { name, ...version } of versions) store.importVersion(name, version)
     for (const each of progress) store.importProgress(each)

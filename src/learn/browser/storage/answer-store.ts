@@ -48,7 +48,7 @@ export class AnswerStore {
 
   importAnswer(name: string, text: string): ImportOutcome {
     const answer = this.getAnswer(name)
-    if (this.isStarter(name, text)) return 'starter'
+    if (this.isStarter(name, text) || (answer !== null && text.trim() === '')) return 'starter'
     const isSolved = this.isDone(name) || (this.needsCheck(name) && this.wasSolved(name))
     this.storage.keepVersion(name, text, 'imported')
     if (text === answer) return 'same'
@@ -71,9 +71,8 @@ export class AnswerStore {
     for (const [name, count] of Object.entries(hints)) this.recordHints(name, count)
   }
 
-  /** Whether a text is the starter code, or blank. */
   isStarter(name: string, text: string): boolean {
-    return text.trim() === '' || digestStarter(text) === this.exercises.get(name)?.starterDigest
+    return digestStarter(text) === this.exercises.get(name)?.starterDigest
   }
 
   /** Whether a text is neither the starter code, nor the answer, nor one of its versions. */

@@ -53,7 +53,9 @@ export function findOtherWork(store: AnswerStore, names: readonly string[]): Oth
     ),
     ...[...new Set(titles)].map((title) => readTitle(items, title, names)),
   ]
-  return works.filter(({ answers }) => answers.some(({ name, text }) => store.isNew(name, text)))
+  return works.filter(({ answers }) =>
+    answers.some(({ name, text }) => text.trim() !== '' && store.isNew(name, text)),
+  )
 }
 
 function readTitle(
