@@ -6,6 +6,7 @@
 // With the argument `unconfined`, for an answer that runs a program, none of these barriers exists.
 
 import { Worker } from 'node:worker_threads'
+import { interruptSignals } from '../../processes/interrupt-signals.ts'
 import { splitLines } from '../../processes/split-lines.ts'
 
 export interface SandboxRequest {
@@ -83,8 +84,8 @@ worker.on('error', (error: NodeJS.ErrnoException) => {
 // The thread of an unconfined answer can call `process.exit`.
 worker.on('exit', (code) => process.stdout.write('', () => process.exit(code)))
 setInterval(() => reply(findExceededLimit()), POLL_INTERVAL_MS)
-// Ctrl-C reaches this process too. The command decides when it ends.
-process.on('SIGINT', () => {})
+// Ctrl-C and SIGTERM may reach this process too. The command decides when it ends.
+for (const name of interruptSignals) process.on(name, () => {})
 
 for await (const line of splitLines(process.stdin.setEncoding('utf8'))) {
   const { scripts, cpuSecondsMax, megabytesMax }: SandboxRequest = JSON.parse(line)
