@@ -82,6 +82,7 @@ export function explainFailure(
     ...createRecordFromExplanation(explanation, createFailureSource(file ?? placeholderFileName)),
     ...(keepsPlan && { isShrunk: true }),
   }
+  const hasLooped = publisher.loopLimit.isExhausted
   const restricted = restrictToProperty(scenario, property)
   const located = locateSteps(restricted, record.plan, explanation.overview.steps, {
     step: readRequestedStep(),
@@ -95,7 +96,12 @@ export function explainFailure(
       const isRepeatable = budget === undefined && (saved !== undefined || !failing.isRandom)
       const report = [
         ...paragraphs,
-        ...formatExplanationHints(explanation, options, 'options'),
+        hasLooped && loopNote,
+        ...formatExplanationHints(
+          { minimal: hasLooped || explanation.minimal },
+          options,
+          'options',
+        ),
         link,
         formatStepNote(located, isRepeatable ? {} : { failure: record }),
         saved?.isNew && savedNote,
@@ -137,6 +143,9 @@ function formatReplayHints(
       : []),
   ]
 }
+
+const loopNote =
+  'A handler loops for ever in some variations of this run, so their search ended early. No budget changes that.'
 
 /** Precedes a command that has the file's path. */
 export const savedNote = 'Saved as the file below, which is replayed first from now on.'

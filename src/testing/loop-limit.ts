@@ -52,7 +52,11 @@ export class LoopLimit {
   }
 
   private interrupt<Result>(handleEvents: () => Result): Result {
-    caller ??= { script: new Script('body()'), context: createContext({}) }
+    // With this name, reports do not take the script's frame for the user's.
+    caller ??= {
+      script: new Script('body()', { filename: 'node:lightcone' }),
+      context: createContext({}),
+    }
     const { script, context } = caller
     const options = { timeout: this.timeoutMs, displayErrors: false }
     let result!: Result

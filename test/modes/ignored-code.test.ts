@@ -325,7 +325,7 @@ it.for(['text', new ArrayBuffer(1), { term: 1 }, [new Uint8Array(2)], ['line']])
 
 it.for([
   ['a missing offset', (_, ctx) => ctx.disk.write('log', undefined, [1]), /offset of/],
-  ['a reversed range of delays', (_, ctx) => ctx.after([2, 1], 'tick'), /min ≤ max/],
+  ['a reversed range of delays', (_, ctx) => ctx.after([2, 1], 'tick'), /a range \[min, max\]/],
 ])('both modes refuse %s', ([, tick, message]) => {
   expect(simulate(create(tick), { seed: 1 }).violations[0].message).toMatch(message)
   expect(verify(create(tick)).verdict).toBe('violated')

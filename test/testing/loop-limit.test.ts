@@ -3,9 +3,11 @@ import { always, defineNode, defineProgram, ms, part, scenario, simulate } from 
 import { check, plans } from 'lightcone/fast-check'
 import 'lightcone/vitest'
 import { describe, expect, test } from 'vitest'
+import { findUserFrames } from '../../src/simulator/kernel/stack-frames.ts'
 import { functionWatcher } from '../../src/simulator/node/function-watcher.ts'
 import { getRunningPart } from '../../src/simulator/node/parts/task-queue.ts'
 import { serviceWatcher, withServiceWatcher } from '../../src/simulator/node/service.ts'
+import { loopInterrupter } from '../../src/simulator/simulation/made-up-runs.ts'
 import { LoopLimit } from '../../src/testing/loop-limit.ts'
 
 /** Uses no processor time. */
@@ -49,7 +51,9 @@ describe('a run that loops', { tags: 'slow' }, () => {
 
   test('does not keep toUphold from its report', () => {
     const tested = createScenario(nodes, [always('idle', server, ([{ isDone }]) => !isDone)])
-    expect(() => expect(tested).toUphold({ seeds: 1 })).toThrow(/idle is violated.*gets setup/s)
+    expect(() => expect(tested).toUphold({ seeds: 1 })).toThrow(
+      /idle is violated.*gets setup.*A handler loops/s,
+    )
   })
 
   test("is no counterexample for fast-check's shrinker", () => {
@@ -85,4 +89,10 @@ test('the timeout grows with the time of the failing run', { tags: 'slow' }, () 
   const limit = new LoopLimit(tested)
   limit.calibrate(() => block(500))
   expect(limit.apply(() => simulate(tested, { seed: 1 })).verdict).toBe('passed')
+})
+
+test("the timeout's own frame is not taken for the user's", () => {
+  const limit = new LoopLimit(createScenario({ server: server() }))
+  const { stack } = limit.apply(() => loopInterrupter(() => new Error('inside')))
+  expect(findUserFrames(stack).filter(({ path }) => !path.includes('/'))).toEqual([])
 })
