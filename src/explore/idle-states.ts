@@ -12,11 +12,16 @@ import { isRecord } from '../simulator/data/kind.ts'
 import { ValueHash } from '../simulator/data/value-hash.ts'
 import { type Diagnostic, withoutDiagnostics } from '../simulator/kernel/diagnostics.ts'
 import { pluralize } from '../simulator/kernel/number-format.ts'
+import { ms } from '../simulator/kernel/time.ts'
 import type { NodeDefinition } from '../simulator/node/definition.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
 import { type Run, Simulation } from '../simulator/simulation/simulation.ts'
+
+/** Below this, `until` may have been meant in ms, and a greeting at boot looks like finished work. */
+const shortUntil = ms(100)
+const unitAdvice = '; times are in microseconds, so write ms(5000) or seconds(5) for 5 s'
 
 /** A property's name and its missing field, or `null` if the run ends before any timer. */
 type Suspicion = readonly [property: string, field: string | null]
@@ -100,6 +105,7 @@ function assignsField({ boot, run, on, timeout, disk }: NodeDefinition, field: s
 
 /** Whether no message is left in flight, and some property or goal has seen its state change. */
 function hasFinished(scenario: Scenario, run: Run): boolean {
+  if (scenario.until < shortUntil) return false
   if (Object.values(run.stats.messages).some(({ inFlight }) => inFlight > 0)) return false
   const allKinds = Object.values(scenario.nodes).map(({ kind }) => kind)
   return [...scenario.holds, ...scenario.reaches].some((property) => {
@@ -181,7 +187,7 @@ function repeatRun(
 
 /** Returns a diagnostic for each suspicion that all seeds have confirmed. */
 export function describeIdleStates(
-  { holds }: Scenario,
+  { holds, until }: Scenario,
   { seeds, idleStates = {} }: { readonly seeds: number; readonly idleStates?: IdleStates },
   hasOtherCheck: boolean,
 ): Diagnostic[] {
@@ -199,7 +205,7 @@ export function describeIdleStates(
           code: 'not-exercised',
           case: hasCheckedNothing ? 'idle-property' : 'partly-idle',
           subject: `${name}/until`,
-          message: `the fields that '${name}' reads never changed in ${where}, and each run ended before its first timer was due. Raise until; times are in microseconds, so write ms(5000) or seconds(5) for 5 s.`,
+          message: `the fields that '${name}' reads never changed in ${where}, and each run ended before its first timer was due. Raise until${until < shortUntil ? unitAdvice : ', or add a property for the work that ends before that timer'}.`,
         }
       : {
           code: 'suspicious-code',

@@ -130,7 +130,13 @@ describe('a run that ends before its only timer', () => {
   })
 
   it('is undecided if a message is still in flight', () => {
-    expect(listErrors({ nodes, holds: [noAbort, votes], until: 5000 })).toEqual(stalled)
+    const network = { latency: uniform(ms(400), ms(400)) }
+    expect(listErrors({ nodes, holds: [noAbort, votes], network })).toEqual(stalled)
+  })
+
+  it('is undecided if until may have the wrong unit, even once all messages have arrived', () => {
+    for (const until of [5000, 60_000])
+      expect(listErrors({ nodes, holds: [noAbort, votes], until })).toEqual(stalled)
   })
 
   it('is undecided if it was too short to set an optional field of another node', () => {
