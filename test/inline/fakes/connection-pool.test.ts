@@ -65,13 +65,15 @@ test('a retry after a lost reply is reported as a call of the node that made it'
   expect(message).toContain('but api never gets the reply')
 })
 
-test('an error of the fake keeps its class, and a test with only errors is warned of', async () => {
+test('an error of the fake keeps its class, and a test that never asserts it is warned of', async () => {
   class DuplicateKey extends Error {}
   const test = simulated(
     { seeds: 2, corpus: false, faults: [races()], diagnostics: 'error' },
     (sim) => {
       const store = sim.fake('store', { insert: () => Promise.reject(new DuplicateKey('a')) })
-      return expect(store.insert()).rejects.toBeInstanceOf(DuplicateKey)
+      return store.insert().catch((error) => {
+        expect(error instanceof DuplicateKey).toBe(true)
+      })
     },
   )
   await expect(test).rejects.toThrow('insert throws "DuplicateKey: a"')
