@@ -6,7 +6,6 @@
 // With the argument `unconfined`, for an answer that runs a program, none of these barriers exists.
 
 import { Worker } from 'node:worker_threads'
-import { interruptSignals } from '../../processes/interrupt-signals.ts'
 import { splitLines } from '../../processes/split-lines.ts'
 
 export interface SandboxRequest {
@@ -85,7 +84,8 @@ worker.on('error', (error: NodeJS.ErrnoException) => {
 worker.on('exit', (code) => process.stdout.write('', () => process.exit(code)))
 setInterval(() => reply(findExceededLimit()), POLL_INTERVAL_MS)
 // Ctrl-C and SIGTERM may reach this process too. The command decides when it ends.
-for (const name of interruptSignals) process.on(name, () => {})
+// Importing `interruptSignals` would bundle a shared chunk that reads files, which is denied here.
+for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => {})
 
 for await (const line of splitLines(process.stdin.setEncoding('utf8'))) {
   const { scripts, cpuSecondsMax, megabytesMax }: SandboxRequest = JSON.parse(line)
