@@ -69,11 +69,11 @@ describe('the manual', () => {
     },
   )
 
-  it('lists every option of checkConformance that simulated lacks', () => {
+  it('lists every option of checkConformance that simulated lacks, and addons', () => {
     const own = listValidOptions((options) => checkOptions(options, 'checkConformance()')).filter(
       (name) => !(name in simulatedShape),
     )
-    expect(optionsBySuite["checkConformance('sync')"]).toEqual(own)
+    expect(optionsBySuite["checkConformance('sync')"]).toEqual([...own, 'addons'])
   })
 })
 

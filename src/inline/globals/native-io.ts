@@ -36,7 +36,7 @@ function refuseCall(
   isRefused: (args: unknown[], isNode: boolean) => boolean = () => true,
   onReturn?: (self: never) => void,
 ): void {
-  const isAllowedAtExit = action !== fileAction || /^(rm|unlink)/.test(name)
+  const isAllowedAtExit = /^(rm|unlink|kill)/.test(name)
   wrap(owner, name, {
     apply(original, self, args) {
       const node = getCurrentOwner() as Incarnation | null

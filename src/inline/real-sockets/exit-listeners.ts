@@ -1,6 +1,7 @@
 // A logger or a store from outside a run may buffer the run's data, and flush it as the process exits.
-// So in the hermetic mode, a module's listener that is older than a run cannot write a real file. It
-// may still remove files and end processes. What a test file or a runner calls is no such flush.
+// So in the hermetic mode, a module's listener that is older than a run cannot write a real file or
+// start a process. It may still remove files and end processes. What a test file or a runner calls is
+// no such flush.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { EventEmitter } from 'node:events'

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { createScriptProject } from './script-project.ts'
 
 const store = `import fs from 'node:fs'
+  import { spawnSync } from 'node:child_process'
   import { DatabaseSync } from 'node:sqlite'
   let pending
   export const save = () => { pending = 'simulated' }
@@ -13,12 +14,13 @@ const store = `import fs from 'node:fs'
   process.on('exit', () => { for (let tries = 0; tries < 9; tries++) try { return fs.writeSync(log, pending) } catch {}; process.exitCode = 9 })
   process.on('exit', () => fs.writeFileSync('exit', pending))
   process.on('exit', () => database.exec('create table ' + pending + ' (id)'))
+  process.on('exit', () => spawnSync(process.execPath, ['-e', 'fs.writeFileSync("child", fs.readFileSync(0))'], { input: pending }))
   process.once('beforeExit', async () => { await fs.promises.stat('.'); await fs.promises.writeFile('before-exit', pending) })
   process.on('exit', () => { fs.rmSync('temporary'); fs.writeSync(1, 'printed') })
   export const removed = () => console.log('removed')
   process.on('exit', removed)`
 
-const names = ['log', 'exit', 'before-exit', 'database', 'own']
+const names = ['log', 'exit', 'before-exit', 'database', 'child', 'own']
 
 describe('at exit', { tags: 'slow' }, () => {
   it.for([
