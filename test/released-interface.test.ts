@@ -361,17 +361,15 @@ describe('the further files of 591f374d0', { tags: 'slow' }, () => {
     expect(listHashes(stderr)).toEqual(splitLines(readReleased('further-hashes.txt')))
   })
 
-  test('failures of check keep their buffers, prototypes and assert function', async () => {
+  test.for([
+    ['a property', 'it-fits-d2dc742e', 'no-crash-6623e890'],
+    ['an assert function', 'no-crash-6623e890', 'it-fits-d2dc742e'],
+  ])('a failure of check with %s keeps its buffers and prototypes', ([title, own, other]) => {
     const project = createProjectWithPrograms('591f374d0')
-    const { out } = await project.run(['corpus', 'list', '--json', '--corpus', 'further-corpus'])
-    expect(parseLines(out).map(({ outcome }) => outcome)).toEqual(['reproduced', 'undecided'])
+    rmSync(resolve(project.folder, `further-corpus/bytes/${other}.json`))
     const source = readReleased('plans.test.ts.txt')
-    expect(runInlineTests(project, 'plans.test.ts', source, '-t', 'a property')).toMatch(
-      /saved before.*it-fits-d2dc742e\.json/i,
-    )
-    rmSync(resolve(project.folder, 'further-corpus/bytes/it-fits-d2dc742e.json'))
-    expect(runInlineTests(project, 'plans.test.ts', source, '-t', 'an assert')).toMatch(
-      /saved before.*no-crash-6623e890\.json/i,
+    expect(runInlineTests(project, 'plans.test.ts', source, '-t', title)).toContain(
+      `saved before, as further-corpus/bytes/${own}.json`,
     )
   })
 

@@ -1,5 +1,7 @@
 import type { Verdict } from '../explore/verdict.ts'
-import { interruptSignals } from '../processes/interrupt-signals.ts'
+
+/** The signals that stop a command gracefully: Ctrl-C, and that of CI and job schedulers. */
+const interruptSignals = ['SIGINT', 'SIGTERM'] as const
 
 /** The abort reason of {@link createInterruptSignal} when standard output was closed. */
 export const STDOUT_CLOSED = 'nobody reads standard output'

@@ -1,11 +1,11 @@
 #!/usr/bin/env node
+import { fstatSync, writeSync } from 'node:fs'
 import Module from 'node:module'
 import { createRejectionError, UsageError } from '../simulator/kernel/errors.ts'
 import { createRuntimeError, isOldNode } from '../simulator/kernel/runtimes.ts'
 import { declareProgram } from './declarations/program.ts'
 import { type ExitCode, exitCodes, releaseInterrupts } from './exit-codes.ts'
 import { clearProgressLines, eraseProgressLines } from './output/progress-line.ts'
-import { reportWriteErrors } from './output/write-errors.ts'
 
 // An old Node.js must get this far, so the static imports may not need a new one.
 if (isOldNode(process.versions)) {
@@ -48,8 +48,7 @@ if (command !== undefined)
     command.name() === 'worker' ? null : printNotice,
   )
 
-// `git bisect run` would take the code of a usage error for a violation.
-reportWriteErrors(() => (command?.opts().expectPass ? exitCodes.bisectSkip : exitCodes.usage))
+reportWriteErrors()
 
 process.on('exit', reportEarlyExit).on('unhandledRejection', exitOnRejection)
 try {
@@ -66,6 +65,39 @@ process.on('uncaughtExceptionMonitor', (error) => {
 })
 if (command !== undefined)
   await (await import('../runner/threads/first-thread.ts')).endFirstThread()
+
+/**
+ * Ends the process with the code of a usage error, whatever the verdict, if standard output or standard error
+ * cannot be written. A closed pipe (`| head`) is not an error and does not change the result.
+ */
+function reportWriteErrors(): void {
+  // A simulation may replace the functions of `fs`.
+  const write = writeSync
+  let hasFailed = false
+  for (const stream of [process.stdout, process.stderr]) {
+    // For a file, Node ignores a short write, which is all that a disk reports as it becomes full.
+    if (fstatSync(stream.fd).isFile())
+      stream._write = (chunk: Buffer, _, done) => {
+        try {
+          for (let offset = 0; offset < chunk.length;) offset += write(stream.fd, chunk, offset)
+        } catch (error) {
+          return done(error as Error)
+        }
+        done()
+      }
+    stream.on('error', ({ code, message }: NodeJS.ErrnoException) => {
+      if (code === 'EPIPE' || hasFailed) return
+      hasFailed = true
+      // `git bisect run` would take the code of a usage error for a violation.
+      const exitCode = command?.opts().expectPass ? exitCodes.bisectSkip : exitCodes.usage
+      process.on('exit', () => (process.exitCode = exitCode))
+      if (stream === process.stdout)
+        process.stderr.write(
+          `Expected to write to standard output, but that failed (${message}).\n`,
+        )
+    })
+  }
+}
 
 function exitOnRejection(reason: unknown): never {
   process.off('exit', reportEarlyExit)

@@ -84,7 +84,6 @@ worker.on('error', (error: NodeJS.ErrnoException) => {
 worker.on('exit', (code) => process.stdout.write('', () => process.exit(code)))
 setInterval(() => reply(findExceededLimit()), POLL_INTERVAL_MS)
 // Ctrl-C and SIGTERM may reach this process too. The command decides when it ends.
-// Importing `interruptSignals` would bundle a shared chunk that reads files, which is denied here.
 for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => {})
 
 for await (const line of splitLines(process.stdin.setEncoding('utf8'))) {

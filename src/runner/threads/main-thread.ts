@@ -5,7 +5,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import type { Region } from '../../corpus/region/region.ts'
-import { interruptSignals } from '../../processes/interrupt-signals.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import type { ScenarioFile } from '../loader/scenario-files.ts'
 import { mayStartThreads } from './first-thread.ts'
@@ -76,8 +75,11 @@ export function runOnMainThread<Task, Progress, Result>(
 
 /** A listener cannot run while this thread is busy, and would keep a signal from ending a loop. */
 async function withDefaultInterrupt<Result>(work: () => Promise<Result>): Promise<Result> {
-  const removed = interruptSignals.map((name) => ({ name, listeners: process.rawListeners(name) }))
-  for (const name of interruptSignals) process.removeAllListeners(name)
+  const removed = ['SIGINT', 'SIGTERM'].map((name) => ({
+    name,
+    listeners: process.rawListeners(name),
+  }))
+  for (const { name } of removed) process.removeAllListeners(name)
   try {
     return await work()
   } finally {

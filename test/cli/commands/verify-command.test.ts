@@ -57,7 +57,7 @@ export default { ...base, verfy: {} }`,
 import { always, cluster, defineNode, eventually, ms, scenario, seconds } from 'lightcone'
 const die = defineNode('die', {
   initial: () => ({ sum: 0, tag: 0 }),
-  operations: (options, random) => (options.drawn ? [random.int(0, 9)] : []),
+  operations: (options, random) => [options.drawn ? random.int(0, 9) : 0],
   boot: (_state, ctx) => ctx.after(ms(1), 'throw'),
   timeout: { throw(state, ctx) { state.sum += ctx.random.int(0, ctx.options.max); ctx.after(ms(1), 'throw') } },
 })

@@ -54,7 +54,9 @@ describe('--report', () => {
       'no/where/run.html',
     ])
     expect(code).toBe(64)
-    expect(err).toMatch(/^Expected to save the report in '.*no.where.run\.html', but .*ENOENT/)
+    expect(err).toMatch(
+      /^Expected to save the page of --report in '.*no.where.run\.html', but .*ENOENT/,
+    )
   })
 
   it('run shows the first failing seed, shrunk and explained', { tags: 'slow' }, async () => {

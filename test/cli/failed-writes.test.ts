@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { readdirSync } from 'node:fs'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { BuiltCommand } from '../built-command.ts'
+import { BuiltCommand } from './built-command.ts'
 
 const scenario = `import { always, defineNode, ms, scenario } from 'lightcone'
   const clock = defineNode('clock', {
