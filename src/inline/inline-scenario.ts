@@ -43,6 +43,7 @@ import { listSynchronousFakes, listUnloadedModules } from './fakes/fake-usage.ts
 import { excludeFromFakes } from './fakes/held-objects.ts'
 import { GeneratedWorkload } from './generated/generated-workload.ts'
 import { listCommands } from './generated/nested-commands.ts'
+import { saveSessionStorage } from './globals/browser-apis.ts'
 import { emptyRandomPools } from './globals/random-pools.ts'
 import { hideCallsOfEarlierRuns } from './globals/spies.ts'
 import { shareProgramsBetweenRuns } from './programs/body-programs.ts'
@@ -370,6 +371,7 @@ export class InlineScenario {
     emptyRandomPools()
     // Code outside the test must not get the rest of a pool, whose bytes follow from the seed.
     state.cleanups.push(emptyRandomPools)
+    state.cleanups.push(saveSessionStorage())
     const run = new TestRun(state, control, variant.scenario, this.test.discoveries)
     const { body, messageType, operations } = this.test
     const { parameters, discovered } = variant

@@ -1,5 +1,5 @@
 import workerThreads from 'node:worker_threads'
-import { crash } from 'lightcone'
+import { simulated } from 'lightcone/inline'
 import { expect, it, onTestFinished } from 'vitest'
 import { runInlineScript } from '../inline-script.ts'
 import { listWarnings, runOnce } from '../run-once.ts'
@@ -44,26 +44,16 @@ it.for([
   expect(stdout).toBe('passed other\n')
 })
 
-it('each incarnation starts with its own copy of sessionStorage', async () => {
+it('the nodes of a run share sessionStorage, and no other run sees their changes', async () => {
   const saved = sessionStorage
-  saved.setItem('setting', 'on')
+  saved.setItem('key', 'from outside')
   onTestFinished(() => saved.clear())
-  const addItems = () => {
-    const found = { ...saved }
+  const read = () => [saved.length, saved.getItem('key')]
+  await simulated({ seeds: 2, corpus: false }, async (sim) => {
+    expect(read()).toEqual([1, 'from outside'])
     saved.byProperty = 'yes'
-    Storage.prototype.setItem.call(sessionStorage, 'byMethod', 'yes')
-    return found
-  }
-  await runOnce(async (sim) => {
-    const node = sim.node('a', addItems)
-    expect(addItems()).toEqual({ setting: 'on' })
-    await sim.sleep(1)
-    expect(node.value).toEqual({ setting: 'on' })
-    sessionStorage.clear()
-    expect(await node.run(() => [saved.length, saved.getItem('byProperty')])).toEqual([3, 'yes'])
-    await sim.inject(crash('a', { lasts: 1 }))
-    expect(await node.run((found) => found)).toEqual({ setting: 'on' })
-    expect('setting' in saved).toBe(false)
+    await sim.node('a', () => {}).run(() => sessionStorage.setItem('key', 'from a'))
+    expect(read()).toEqual([2, 'from a'])
   })
-  expect({ ...sessionStorage }).toEqual({ setting: 'on' })
+  expect(read()).toEqual([1, 'from outside'])
 })
