@@ -14,6 +14,7 @@ import { type Diagnostic, withoutDiagnostics } from '../simulator/kernel/diagnos
 import { pluralize } from '../simulator/kernel/number-format.ts'
 import { ms } from '../simulator/kernel/time.ts'
 import type { NodeDefinition } from '../simulator/node/definition.ts'
+import { unwrapHandler } from '../simulator/node/parts/compose-definition.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
@@ -94,7 +95,7 @@ function findSuspicions(scenario: Scenario, run: Run, property: Property): Suspi
  */
 function assignsField({ boot, run, on, timeout, disk }: NodeDefinition, field: string): boolean {
   return [boot, run, ...on.values(), ...timeout.values(), ...disk.values()].some((handler) => {
-    const source = String(handler)
+    const source = String(unwrapHandler(handler))
     const parameter = /^(?:[^(=]*\(\s*)?([\w$]+)/.exec(source)?.[1] ?? ''
     const [state, key] = [parameter, field].map(RegExp.escape)
     const assignment = `${state}\\.${key}\\s*(\\?\\?|\\|\\|)?=(?!=)`

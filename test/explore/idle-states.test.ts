@@ -6,6 +6,7 @@ import {
   eventually,
   ms,
   noCrash,
+  part,
   scenario,
   seconds,
   sometimes,
@@ -31,12 +32,13 @@ describe('a field that no state has', () => {
       nodes: { a: kind() },
       holds: [always('open', kind, ([{ decision }]) => decision === undefined)],
     })
-  const checkHandler = (commit) =>
+  const checkHandler = (commit, fields = {}) =>
     check(
       defineNode('voter', {
         initial: () => ({}),
         boot: (_state, ctx) => ctx.send('a', { type: 'ask' }),
         on: { ask() {}, commit },
+        ...fields,
       }),
     )
 
@@ -46,6 +48,11 @@ describe('a field that no state has', () => {
     (state, { decision }) => Object.assign(state, { term: 1, decision }),
   ])('is optional if a handler assigns it: %s', (handler) => {
     expect(checkHandler(handler)).toEqual([])
+  })
+
+  it('is optional if a handler of a node with parts assigns it', () => {
+    const parts = [part('inner', defineNode('inner', { initial: () => ({}) }))]
+    expect(checkHandler((state) => (state.decision = 1), { parts })).toEqual([])
   })
 
   it('is optional if a generator assigns it', () => {
