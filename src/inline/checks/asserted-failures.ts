@@ -29,8 +29,15 @@ function listIdentifiers(value: unknown, depth = 0): unknown[] {
   if (typeof value === 'number') return [value]
   if (!isObject(value) || types.isProxy(value) || depth > depthMax || Object(value).inverse)
     return []
-  const parts = Array.isArray(value) ? value : fields.map((field) => Reflect.get(value, field))
+  const parts = Array.isArray(value) ? value : fields.map((field) => readField(value, field))
   return parts.flatMap((part) => listIdentifiers(part, depth + 1))
+}
+
+/** A user's getter may throw or change something, but a `DOMException` has only getters. */
+function readField(value: object, field: string): unknown {
+  return types.isNativeError(value)
+    ? Reflect.get(value, field)
+    : Object.getOwnPropertyDescriptor(value, field)?.value
 }
 
 /** Call it with an error that the test expects, or a value that an assertion has found equal. */

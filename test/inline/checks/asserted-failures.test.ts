@@ -57,6 +57,7 @@ it.for<[string, Check]>([
     },
   ],
   ['a timeout', () => expect(get('silent')).rejects.toMatchObject({ name: 'TimeoutError' })],
+  ['an unspecified timeout', () => expect(get('silent')).rejects.toThrow()],
   ['a refused connection', () => expect(get(200, 81)).rejects.toThrow()],
   ['assert.rejects', () => assert.rejects(() => get(200, 81))],
   ['a caught error', async () => expect(await getError(get(200, 81))).toBeInstanceOf(TypeError)],
@@ -92,6 +93,19 @@ it.for<[string, Check]>([
   ],
 ])('a failure stays undecided after %s', { tags: 'slow' }, ([, check]) =>
   expect(run(check)).rejects.toThrow(key),
+)
+
+it('an assertion calls no getter of its expected value', { tags: 'slow' }, () =>
+  run(async () => {
+    const order = {
+      get status() {
+        throw new Error('not placed yet')
+      },
+    }
+    await get(200)
+    expect(order).toBe(order)
+    assert.equal(order, order)
+  }),
 )
 
 it("the stack trace of a failed assert.equal begins at the test's line", async () => {
