@@ -7,6 +7,7 @@ import { findUserFrames } from '../../src/simulator/kernel/stack-frames.ts'
 import { functionWatcher } from '../../src/simulator/node/function-watcher.ts'
 import { getRunningPart } from '../../src/simulator/node/parts/task-queue.ts'
 import { serviceWatcher, withServiceWatcher } from '../../src/simulator/node/service.ts'
+import { withDeterminismGuard } from '../../src/simulator/simulation/determinism-guard.ts'
 import { loopInterrupter } from '../../src/simulator/simulation/made-up-runs.ts'
 import { LoopLimit } from '../../src/testing/loop-limit.ts'
 
@@ -67,7 +68,7 @@ describe('a run that loops', { tags: 'slow' }, () => {
   test('leaves no state of its handler behind', () => {
     const inner = defineNode('inner', {
       initial: () => ({}),
-      boot: () => withServiceWatcher({}, loop),
+      boot: () => withServiceWatcher({}, () => withDeterminismGuard(loop)),
     })
     const outer = defineNode('outer', { initial: () => ({}), parts: [part('inner', inner)] })
     const tested = createScenario({ outer: outer() })

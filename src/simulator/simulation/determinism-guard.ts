@@ -97,7 +97,8 @@ export function enforceDeterminismGuard(path: string): void {
  */
 export function withDeterminismGuard<Result>(body: () => Result): Result {
   traps ??= createTraps()
-  if (guardDepth++ === 0)
+  const outerDepth = guardDepth++
+  if (outerDepth === 0)
     for (const trap of traps) {
       trap.original = trap.owner[trap.name]
       if (!selfGuardingGlobals?.has(trap.original as object)) trap.owner[trap.name] = trap.trap
@@ -106,7 +107,9 @@ export function withDeterminismGuard<Result>(body: () => Result): Result {
     // The activity tells the watchdog for hung handlers whether user code is running.
     return runAsActivity(activities.events, body)
   } finally {
-    if (--guardDepth === 0) restoreOriginals(traps)
+    // An interrupted loop skips the `finally` blocks of nested calls.
+    guardDepth = outerDepth
+    if (outerDepth === 0) restoreOriginals(traps)
   }
 }
 
