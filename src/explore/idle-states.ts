@@ -16,7 +16,7 @@ import { ms } from '../simulator/kernel/time.ts'
 import type { NodeDefinition } from '../simulator/node/definition.ts'
 import { unwrapHandler } from '../simulator/node/parts/compose-definition.ts'
 import { noCrash } from '../simulator/simulation/properties/property-checker.ts'
-import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { hasOnlyModelledNodes, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../simulator/simulation/scenario/swarm.ts'
 import { type Run, Simulation } from '../simulator/simulation/simulation.ts'
 
@@ -40,7 +40,7 @@ export class IdleStateWatcher {
     if (remaining?.length === 0) return undefined
     const scenario = selectVariant(declared, run.plan)
     let found: string[] = []
-    if (run.verdict === 'passed' && canRepeat(scenario))
+    if (run.verdict === 'passed' && hasOnlyModelledNodes(scenario))
       withoutDiagnostics(() => {
         found = scenario.holds
           .flatMap((property) => findSuspicions(scenario, run, property))
@@ -49,11 +49,6 @@ export class IdleStateWatcher {
     this.remaining = found.filter((key) => remaining?.includes(key) ?? true)
     return this.remaining.length > 0 ? fromKeys(this.remaining, () => 1) : undefined
   }
-}
-
-function canRepeat({ nodes, versions }: Scenario): boolean {
-  const specs = [...Object.values(nodes), ...Object.values(versions)]
-  return !specs.some(({ definition }) => definition.isReal || definition.isExternal)
 }
 
 function findSuspicions(scenario: Scenario, run: Run, property: Property): Suspicion[] {

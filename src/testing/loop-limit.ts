@@ -10,7 +10,7 @@ import { functionWatcher, withFunctionWatcher } from '../simulator/node/function
 import { discardTaskQueues } from '../simulator/node/parts/task-queue.ts'
 import { serviceWatcher, withServiceWatcher } from '../simulator/node/service.ts'
 import { createEndlessRunError, withLoopInterrupter } from '../simulator/simulation/made-up-runs.ts'
-import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
+import { hasOnlyModelledNodes, type Scenario } from '../simulator/simulation/scenario/scenario.ts'
 
 const timeoutMinMs = 3_000
 /** A variation may have four times the events of the failing run, and a report traces each. */
@@ -24,11 +24,9 @@ export class LoopLimit {
   private loopCount = 0
   private readonly canInterrupt: boolean
 
-  constructor({ nodes }: Scenario) {
+  constructor(scenario: Scenario) {
     // Interrupting async code aborts Node.js, and a child process would keep its unfinished step.
-    this.canInterrupt = Object.values(nodes).every(
-      ({ definition }) => !definition.isReal && !definition.isExternal,
-    )
+    this.canInterrupt = hasOnlyModelledNodes(scenario)
   }
 
   /** Each loop costs the whole timeout, so searches end after a few. */
