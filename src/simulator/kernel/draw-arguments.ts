@@ -6,23 +6,17 @@ import { UsageError } from './errors.ts'
 /** Returns the number of results of `int(min, max)`. */
 export function countIntegers(min: number, max: number): number {
   const count = max - min + 1
-  if (
-    !(
-      Number.isSafeInteger(min) &&
-      Number.isSafeInteger(max) &&
-      count >= 1 &&
-      count <= Number.MAX_SAFE_INTEGER
-    )
-  )
+  const areIntegers = Number.isSafeInteger(min) && Number.isSafeInteger(max)
+  if (!areIntegers || count < 1 || count > Number.MAX_SAFE_INTEGER)
     refuse('int(min, max) with whole numbers and min ≤ max', min, max)
   return count
 }
 
 /** Returns the denominator of `chance(parts, outOf)`. */
 export function resolveOutOf(parts: number, outOf: number | undefined): number {
-  if (typeof parts !== 'number' || Number.isNaN(parts)) refuseChance(parts, outOf)
-  if (outOf === undefined ? parts > 0 && parts < 1 : typeof outOf !== 'number' || !(outOf >= 0))
-    refuseChance(parts, outOf)
+  if (typeof parts !== 'number' || Number.isNaN(parts) || !(outOf === undefined || isCount(outOf)))
+    refuse('chance(parts, outOf) with numbers, such as chance(1, 10)', parts, outOf)
+  if (outOf === undefined && parts > 0 && parts < 1) refuseFraction(parts)
   return outOf ?? 1_000_000
 }
 
@@ -31,13 +25,14 @@ export function checkPick(items: readonly unknown[]): void {
 }
 
 export function checkSample(items: readonly unknown[], count: number): void {
-  if (typeof count !== 'number' || !(count >= 0))
-    refuse('sample(items, count) with a count of 0 or more', items, count)
+  if (!isCount(count)) refuse('sample(items, count) with a count of 0 or more', items, count)
 }
 
-function refuseChance(parts: number, outOf: number | undefined): never {
-  if (outOf !== undefined || typeof parts !== 'number' || Number.isNaN(parts))
-    refuse('chance(parts, outOf) with numbers, such as chance(1, 10)', parts, outOf)
+function isCount(value: unknown): boolean {
+  return typeof value === 'number' && value >= 0
+}
+
+function refuseFraction(parts: number): never {
   throw new UsageError(
     `Expected random.chance(parts) in parts per million, got ${parts}, which would almost never be true. Write chance(${parts}, 1), or for one in ten, chance(1, 10) or chance(percent(10)).`,
   )

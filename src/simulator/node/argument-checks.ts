@@ -79,7 +79,7 @@ export function isDelay(delay: unknown): delay is Delay {
   return isTime(delay[0]) && isTime(delay[1]) && roundDelay(delay[0]) <= roundDelay(delay[1])
 }
 
-function isTime(time: Micros): boolean {
+export function isTime(time: Micros): boolean {
   return Number.isSafeInteger(roundDelay(time)) && time >= 0
 }
 

@@ -5,9 +5,9 @@
  * `answers` wait for one reply and for several.
  */
 import { UsageError } from '../../kernel/errors.ts'
-import { type Micros, roundDelay } from '../../kernel/time.ts'
+import type { Micros } from '../../kernel/time.ts'
 import * as is from '../../options/checks.ts'
-import { isDelay, throwInvalidDelay } from '../argument-checks.ts'
+import { isDelay, isTime, throwInvalidDelay } from '../argument-checks.ts'
 import { type Arrivals, isArrivals } from '../arrivals.ts'
 import type { AnyMessage, Caller, Delay, NodeId, Wait } from '../context.ts'
 import { operationIndexes } from './unstarted-waits.ts'
@@ -132,6 +132,6 @@ function* fsync(ctx: WaitContext, waitId: number, file: string): Wait<boolean> {
 }
 
 function validateWait(time: Micros, where: string): void {
-  if (!Number.isSafeInteger(roundDelay(time)) || time < 0)
+  if (!isTime(time))
     throw new UsageError(`Expected ${where} in whole µs, 0 or more (write ms(150)), got ${time}.`)
 }
