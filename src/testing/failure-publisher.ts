@@ -14,7 +14,7 @@ import { version } from '../corpus/version.ts'
 import { CredentialFilter } from '../credentials/credential-filter.ts'
 import type { Explanation } from '../explore/explain/explain.ts'
 import { type Recording, recordRun } from '../explore/recording/recording.ts'
-import { addSchedule, addScheduleAndSteps } from '../explore/regression/record-schedule.ts'
+import { addSchedule, addSteps } from '../explore/regression/record-schedule.ts'
 import {
   type FailureSource,
   type RecordedFailure,
@@ -140,12 +140,16 @@ export class FailurePublisher {
     )
   }
 
-  /** Adds what a replay needs to follow changed code. The steps are left out if a handler loops. */
+  /** Adds what a replay needs to follow changed code. */
   addScheduleAndSteps(record: FailureRecord): FailureRecord {
+    return this.addSteps(this.addSchedule(record))
+  }
+
+  /** Returns the record unchanged if a handler loops. */
+  addSteps(record: FailureRecord): FailureRecord {
     const { scenario, loopLimit } = this
-    if (record.failsAssertion || loopLimit.isExhausted) return this.addSchedule(record)
-    const addBoth = () => addScheduleAndSteps(scenario, record, this.getCache(record.property))
-    return attemptTrial(() => loopLimit.apply(addBoth)) ?? this.addSchedule(record)
+    if (record.failsAssertion || loopLimit.isExhausted) return record
+    return attemptTrial(() => loopLimit.apply(() => addSteps(scenario, record))) ?? record
   }
 
   /** Removes the saved file of a failure that turns out to be none. */

@@ -10,7 +10,7 @@ import type { Batch } from '../explore/batch.ts'
 import { type CampaignPolicy, type CampaignResult, runCampaign } from '../explore/campaign.ts'
 import type { DistinctFailure } from '../explore/distinct-failures.ts'
 import { describeReasons, formatSeedCount } from '../explore/reason-text.ts'
-import { addSchedule, addSteps } from '../explore/regression/record-schedule.ts'
+import { addSchedule } from '../explore/regression/record-schedule.ts'
 import { createFailureRecord } from '../explore/replay/create-failure-record.ts'
 import { isShrunkPlan } from '../explore/replay/failure-record.ts'
 import { formatRunName } from '../explore/run-name.ts'
@@ -197,7 +197,7 @@ function reportFailures(
     return isNew ? { path, failure } : []
   })
   const report = [explainFailure(failing, options, publisher).text(), ...problems].join('\n\n')
-  for (const saved of further) updateFailure(saved, addSteps(scenario, saved.failure))
+  for (const saved of further) updateFailure(saved, publisher.addSteps(saved.failure))
   return { verdict: 'violated', text: (palette) => colorize(report, palette) }
 }
 

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import { always, defineNode, defineProgram, ms, part, scenario, simulate } from 'lightcone'
+import { always, defineNode, defineProgram, ms, noCrash, part, scenario, simulate } from 'lightcone'
 import { check, plans } from 'lightcone/fast-check'
 import 'lightcone/vitest'
 import { describe, expect, test } from 'vitest'
@@ -10,6 +10,7 @@ import { serviceWatcher, withServiceWatcher } from '../../src/simulator/node/ser
 import { withDeterminismGuard } from '../../src/simulator/simulation/determinism-guard.ts'
 import { loopInterrupter } from '../../src/simulator/simulation/made-up-runs.ts'
 import { LoopLimit } from '../../src/testing/loop-limit.ts'
+import { createCorpus } from './temporary-corpus.ts'
 
 /** Uses no processor time. */
 const block = (timeMs: number) =>
@@ -55,6 +56,24 @@ describe('a run that loops', { tags: 'slow' }, () => {
     expect(() => expect(tested).toUphold({ seeds: 1 })).toThrow(
       /idle is violated.*gets setup.*A handler loops/s,
     )
+  })
+
+  test('does not keep toUphold from saving a further failure', () => {
+    const fragile = defineNode('fragile', {
+      initial: () => ({ isReady: false }),
+      on: {
+        setup: (state) => (state.isReady = true),
+        work(state, _message, ctx) {
+          if (!state.isReady) loop()
+          throw ctx.random.chance(1, 2) ? new TypeError('one') : new RangeError('another')
+        },
+      },
+    })
+    const tested = createScenario({ ...nodes, server: fragile() }, [noCrash])
+    const { corpus, readPlans } = createCorpus()
+    const options = { seeds: 10, corpus, save: true, file: 'fragile.ts', budget: 0 }
+    expect(() => expect(tested).toUphold(noCrash, options)).toThrow('A different failure')
+    expect(readPlans()).toHaveLength(2)
   })
 
   test("is no counterexample for fast-check's shrinker", () => {

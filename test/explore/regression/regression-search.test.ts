@@ -9,7 +9,6 @@ import { formatFailureJson } from '../../../src/corpus/failure-json.ts'
 import { replaySaved } from '../../../src/corpus/replay-saved.ts'
 import { version } from '../../../src/corpus/version.ts'
 import { listSeeds, runCampaign } from '../../../src/explore/campaign.ts'
-import { addScheduleAndSteps } from '../../../src/explore/regression/record-schedule.ts'
 import { RegressionSearch } from '../../../src/explore/regression/regression-search.ts'
 import { ScheduledRun } from '../../../src/explore/regression/scheduled-run.ts'
 import { createFailureRecord } from '../../../src/explore/replay/create-failure-record.ts'
@@ -18,6 +17,7 @@ import { atCall } from '../../../src/simulator/faults/call-fault.ts'
 import { findFailingSavedFailure } from '../../../src/testing/saved-plans.ts'
 import { catchFailure } from '../../inline/run-once.ts'
 import { calmPlan, createAccount, lostAckPlan } from './account.ts'
+import { addScheduleAndSteps } from './complete-record.ts'
 
 const account = createAccount()
 const source = { engine: version, scenario: 'account' }

@@ -11,7 +11,6 @@ import {
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { formatFailureJson } from '../../../src/corpus/failure-json.ts'
-import { addScheduleAndSteps } from '../../../src/explore/regression/record-schedule.ts'
 import { RegressionSearch } from '../../../src/explore/regression/regression-search.ts'
 import { createSavedSteps, StepReplay } from '../../../src/explore/regression/step-replay.ts'
 import { createFailureRecord } from '../../../src/explore/replay/create-failure-record.ts'
@@ -25,6 +24,7 @@ import {
   fixedPlan,
   pinLosses,
 } from '../steps/scenarios.ts'
+import { addScheduleAndSteps } from './complete-record.ts'
 
 const rounds = createRounds()
 const [{ plan }] = findFailures(rounds)

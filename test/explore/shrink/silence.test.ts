@@ -1,11 +1,11 @@
 import { at, explain, ms, partition, partitions, simulate, uniform } from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import { addScheduleAndSteps } from '../../../src/explore/regression/record-schedule.ts'
 import { RegressionSearch } from '../../../src/explore/regression/regression-search.ts'
 import { createRecordFromExplanation } from '../../../src/explore/replay/create-failure-record.ts'
 import { SilenceTest } from '../../../src/explore/shrink/silence.ts'
 import { recordSteps } from '../../../src/explore/steps/record-steps.ts'
 import { ShortestRun } from '../../../src/explore/steps/shortest-run.ts'
+import { addScheduleAndSteps } from '../regression/complete-record.ts'
 import { createFailover, fixedPlan, pinLosses } from '../steps/scenarios.ts'
 
 const lossy = { network: { latency: uniform(ms(1), ms(5)), loss: 1_000 } }
