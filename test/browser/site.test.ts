@@ -129,9 +129,9 @@ test("the editor completes lightcone's names and shows their documentation", asy
   await emptyEditor()
   await page.getByLabel('Your file').pressSequentially('ctx.sen')
   await page.getByRole('option', { name: 'send' }).waitFor()
-  // A list ignores keys just after it has opened.
-  while ((await page.getByRole('option', { selected: true }).count()) === 0)
-    await page.keyboard.press('ArrowDown')
+  // For 75 ms after it has opened, a list leaves keys to the editor, which would close it.
+  await page.waitForTimeout(200)
+  await page.keyboard.press('ArrowDown')
   await page.getByText('Sends a message to a node').waitFor()
 })
 
