@@ -8,7 +8,7 @@ import { isFile } from './project.ts'
 
 const MAX_WRITE_BYTES = 1 << 28
 
-/** Such a path may lead to a file, but whoever has that open would not see its replacement. */
+/** Such a path may lead to a file, but a process that has it open would not see a new one. */
 const descriptorPath = /^\/(?:dev\/(?:std(?:out|err)$|fd\/)|proc\/)/
 
 /**

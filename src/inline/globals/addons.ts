@@ -63,7 +63,7 @@ function guardFunction(original: AnyFunction, name: string): object {
     return result
   }
   replacements.set(original, guarded).set(guarded, guarded)
-  // Instances get the original's prototype, whoever constructs them.
+  // Instances get the original's prototype, also if the addon constructs them.
   if (original.prototype) Reflect.set(original, 'prototype', guardObject(original.prototype, name))
   return Object.defineProperties(guarded, guardMembers(original, name))
 }
