@@ -17,7 +17,9 @@ import { wrap } from './wrappers.ts'
 
 const fileAction = 'used a real file'
 const spawnAction = 'started a real process'
-const readers = /^(access|close|exists|get|internalModule|legacyMain|read|realpath|[fl]?stat)/
+/** Prefixes, since a regular expression would change `RegExp.$1` for the calling code. */
+const readers =
+  'access close exists get internalModule legacyMain read realpath stat fstat lstat'.split(' ')
 const descriptorWriters = /^write(Buffer|String)/
 const openers = new Set(['open', 'openFileHandle', 'readFileUtf8'])
 const writeFlags = constants.O_WRONLY | constants.O_RDWR | constants.O_CREAT | constants.O_TRUNC
@@ -25,7 +27,7 @@ const outputDescriptors: readonly unknown[] = [1, 2]
 
 function changesFile(name: string, [target, flags]: unknown[]): boolean {
   if (openers.has(name)) return (Number(flags) & writeFlags) !== 0
-  return !readers.test(name) && !outputDescriptors.includes(target)
+  return !readers.some((prefix) => name.startsWith(prefix)) && !outputDescriptors.includes(target)
 }
 
 /** @param isRefused Also learns whether the caller is a node, and not code left by a run. */
