@@ -81,7 +81,7 @@ describe('an output file', { tags: ['slow', 'posix'] }, () => {
   })
 
   it('such as the campaign log keeps only whole lines', () => {
-    const module = new URL('../../../src/runner/campaign-log/log-file.ts', import.meta.url)
+    const module = new URL('../../src/runner/campaign-log/log-file.ts', import.meta.url)
     command.write('ledger.jsonl', '{}\n')
     command.write(
       'append.mjs',
