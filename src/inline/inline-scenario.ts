@@ -3,7 +3,6 @@
 // code) then becomes a node definition whose handlers pass the event to the user's code and drain
 // the microtask queue.
 
-import { getActiveRegion, withRegion } from '../corpus/region/region.ts'
 import { isOperationReference } from '../explore/shrink/generated-operations.ts'
 import type { Change } from '../simulator/data/change.ts'
 import { clone } from '../simulator/data/clone.ts'
@@ -420,11 +419,10 @@ export class InlineScenario {
   }
 
   private addFirstRun(run: TestRun, repeat: () => unknown): void {
-    const region = getActiveRegion()
     this.hasBegunFullRun ||= !run.state.isDiscovery
     this.firstRuns.add(run.incarnations.get(testNodeName)!, () =>
       this.withoutObservation(() => {
-        withRegion(region, repeat)
+        repeat()
         return this.latestRun.incarnations.get(testNodeName)!
       }),
     )

@@ -4,6 +4,7 @@
 // those shows nothing. The earliest runs are therefore repeated, but before a pass only if a check
 // failed in them. A failure that recurs is no sign of such state: a discovery has no other nodes.
 
+import { getActiveRegion, type Region, withRegion } from '../../corpus/region/region.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { getErrorMessage, UsageError } from '../../simulator/kernel/errors.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
@@ -22,18 +23,20 @@ interface Outcome {
 interface FirstRun {
   readonly test: Incarnation
   readonly repeat: () => Incarnation
+  /** The time zone and locale of a saved failure; `undefined` for those of the machine. */
+  readonly region: Region | undefined
   /** Set when the run is released, because the diagnosis of a hang later fires its timers. */
   outcome?: Outcome
 }
 
 export class FirstRuns {
-  private readonly runs: FirstRun[] = []
+  private runs: FirstRun[] = []
 
   /** @param test The test node of a run that has just begun. `repeat` returns that of a new one. */
   add(test: Incarnation, repeat: () => Incarnation): void {
     // A swarm may have any number of variants to discover.
     if (test.run.isDiscovery && this.runs.length > 0 && readOutcome(test).failure === null) return
-    const run: FirstRun = { test, repeat }
+    const run: FirstRun = { test, repeat, region: getActiveRegion() }
     this.runs.push(run)
     test.run.cleanups.push(() => Object.assign(run, { outcome: readOutcome(test) }))
   }
@@ -43,10 +46,14 @@ export class FirstRuns {
    * @throws UsageError if one of the runs ends in another way now.
    */
   check({ hasFailed }: { readonly hasFailed: boolean }): void {
+    const active = getActiveRegion()
+    // While a saved failure is replayed in its region, a run of another one must wait.
+    const due = this.runs.filter(({ region }) => active === undefined || equal(region, active))
+    this.runs = this.runs.filter((run) => !due.includes(run))
     // A full run that fails is usually the reported one, which has just been repeated.
-    for (const { test, repeat, outcome = readOutcome(test) } of this.runs.splice(0))
+    for (const { test, repeat, region, outcome = readOutcome(test) } of due)
       if (outcome.failure === null ? hasFailed : !hasFailed || test.run.isDiscovery)
-        requireSameOutcome(outcome, readOutcome(repeat()))
+        requireSameOutcome(outcome, readOutcome(withRegion(region, repeat)))
   }
 }
 
