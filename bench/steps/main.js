@@ -11,7 +11,7 @@ import { multiPaxosSwarmTest } from 'lightcone/paxos'
 import { raftSwarmTest } from 'lightcone/raft'
 import { coordinator, twoPhaseCommitSwarmTest } from 'lightcone/two-phase-commit'
 import { replaySaved } from '../../src/corpus/replay-saved.ts'
-import { addScheduleAndSteps } from '../../src/explore/regression/record-schedule.ts'
+import { addSchedule, addSteps } from '../../src/explore/regression/record-schedule.ts'
 import { RegressionSearch } from '../../src/explore/regression/regression-search.ts'
 import { createRecordFromExplanation } from '../../src/explore/replay/create-failure-record.ts'
 import { restrictToProperty } from '../../src/explore/shrink/trial-runner.ts'
@@ -104,9 +104,9 @@ function check(scenario, failure) {
 function measure({ name, buggy, fixed }, found) {
   const { explanation, explaining } = measureExplanation(buggy, found)
   const source = { engine: '', scenario: name }
-  const { original: _, ...failure } = addScheduleAndSteps(
+  const { original: _, ...failure } = addSteps(
     buggy,
-    createRecordFromExplanation(explanation, source),
+    addSchedule(buggy, createRecordFromExplanation(explanation, source)),
   )
   const variant = selectVariant(buggy, failure.plan)
   const restricted = restrictToProperty(variant, failure.property)
