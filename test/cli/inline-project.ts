@@ -19,6 +19,7 @@ export function runInlineTests(
   project.write('package.json', '{ "type": "module" }')
   project.write(file, source)
   const vitest = [resolve('node_modules/vitest/vitest.mjs'), 'run', '--testTimeout=100000']
-  const options = { cwd: project.folder, encoding: 'utf8' } as const
+  const env = { ...process.env, NO_COLOR: '1' }
+  const options = { cwd: project.folder, encoding: 'utf8', env } as const
   return spawnSync(process.execPath, [...vitest, ...flags], options).stderr
 }
