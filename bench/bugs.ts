@@ -38,7 +38,10 @@ const rows: Row[] = []
 const shrunk: ShrunkPlan[] = []
 const line = new ProgressLine()
 process.once('SIGINT', () => Atomics.store(new Int32Array(stop), 0, 1))
-const worker = new Worker(new URL('./bugs/scoring.ts', import.meta.url), { workerData: work })
+const worker = new Worker(new URL('./bugs/scoring.ts', import.meta.url), {
+  name: 'sources',
+  workerData: work,
+})
 worker.on('message', (message: WorkerMessage) => {
   if ('doing' in message) {
     line.show(() => message.doing)

@@ -21,11 +21,11 @@ console.log('| Case | Events, 1× | 10× | ms, 1× | 10× | Ratio | MB, 1× | 10
 console.log('|---|---|---|---|---|---|---|---|')
 for (const name of requested.length > 0 ? requested : Object.keys(growthCases)) {
   const script = fileURLToPath(new URL('./growth/measure.ts', import.meta.url))
-  const { status, signal, stdout } = spawnSync(
-    process.execPath,
-    ['--expose-gc', 'node_modules/jiti/lib/jiti-cli.mjs', script, name],
-    { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'], timeout: timeoutSeconds * 1_000 },
-  )
+  const { status, signal, stdout } = spawnSync(process.execPath, ['--expose-gc', script, name], {
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit'],
+    timeout: timeoutSeconds * 1_000,
+  })
   if (status !== 0) {
     console.log(`| ${name} | ${signal === 'SIGTERM' ? `over ${timeoutSeconds} s` : 'failed'} |`)
     process.exitCode = 1

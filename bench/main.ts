@@ -12,14 +12,16 @@ const install = (folder: string, ...flags: string[]): Command => [
   '--ignore-scripts',
   ...flags,
 ]
-const script = (name: string): Command => ['node_modules/jiti/lib/jiti-cli.mjs', `bench/${name}.ts`]
+const script = (name: string): Command => [
+  '--import=./config/register-source-hooks.mjs',
+  `bench/${name}.ts`,
+]
 
 const benchmarks: Record<string, { readonly prepare?: Command; readonly run: Command }> = {
   speed: { run: script('speed') },
   await: { run: ['bench/await.mjs'] },
   'big-data': { run: script('big-data') },
-  // Its worker thread inherits `--import`, but not the loader of jiti's command.
-  bugs: { run: ['--import', 'jiti/register', 'bench/bugs.ts'] },
+  bugs: { run: script('bugs') },
   commit: { run: script('commit') },
   conformance: { run: script('conformance') },
   consensus: { run: script('consensus') },

@@ -1,9 +1,10 @@
-// Preloaded by each test process. Its threads inherit `--import`, but load no sources.
+// Preloaded by each test process, script and benchmark. Their threads inherit `--import`, but only
+// those with the name `sources` load any.
 
 import { registerHooks } from 'node:module'
-import { isMainThread } from 'node:worker_threads'
+import { isMainThread, threadName } from 'node:worker_threads'
 
-if (isMainThread) {
+if (isMainThread || threadName === 'sources') {
   process.setSourceMapsEnabled(true)
   registerHooks(await import('./source-hooks.mjs'))
 }

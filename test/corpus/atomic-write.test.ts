@@ -39,10 +39,10 @@ const chunks = (count: number, length: number) =>
  * scope.
  */
 function script(code: string): string[] {
-  const loader = new URL('../../node_modules/jiti/lib/jiti-register.mjs', import.meta.url)
+  const loader = new URL('../../config/register-source-hooks.mjs', import.meta.url)
   const module = new URL('../../src/corpus/atomic-write.ts', import.meta.url)
   const text = `
-    const { requireWritable, writeFileAtomically } = (await import(${JSON.stringify(module.href)})).default
+    const { requireWritable, writeFileAtomically } = await import(${JSON.stringify(module.href)})
     const path = ${JSON.stringify(path)}
     try { ${code} } catch (error) { console.log(error.name + ': ' + error.message) }`
   return ['--import', loader.href, '--input-type=module', '--eval', text]

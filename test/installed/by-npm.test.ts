@@ -87,10 +87,9 @@ function expectSameHashes(consumer: Consumer, node = 'node'): void {
   for (const folder of ['scenarios', 'examples/maelstrom', 'examples/store'])
     consumer.copy(folder, folder)
   consumer.copy('test/installed/hashes.mjs', 'hashes.mjs')
-  const loader = pathToFileURL('node_modules/jiti/lib/jiti.mjs').href
-  expect(
-    JSON.parse(consumer.run(node, 'hashes.mjs', loader, `${seeds.length}`, ...scenarioPaths)),
-  ).toEqual(hashes)
+  expect(JSON.parse(consumer.run(node, 'hashes.mjs', `${seeds.length}`, ...scenarioPaths))).toEqual(
+    hashes,
+  )
 }
 
 describe('installed from a git URL', () => {
