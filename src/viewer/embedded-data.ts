@@ -34,9 +34,7 @@ export async function readEmbeddedData(): Promise<EmbeddedData> {
 
 /** Decodes a base64-encoded, gzipped recording. */
 async function readRecording(id: string): Promise<Recording> {
-  const binary = atob(readElementText(id))
-  const bytes = new Uint8Array(binary.length)
-  for (let index = 0; index < binary.length; index++) bytes[index] = binary.charCodeAt(index)
+  const bytes = Uint8Array.fromBase64(readElementText(id))
   const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'))
   return deserialize(await new Response(stream).text()) as Recording
 }

@@ -56,7 +56,7 @@ export interface SerializeOptions {
   /** Is called for each object that {@link deserialize} will return without its class. */
   readonly onLostPrototype?: (value: object) => void
   /** Makes long binary data compact. */
-  readonly toBase64?: (bytes: DataView) => string
+  readonly usesBase64?: boolean
   /** Selects the exact fields. */
   readonly isExactField?: (owner: object, name: string) => boolean
 }
@@ -183,8 +183,8 @@ function encode(value: unknown, encoding: Encoding): unknown {
   ancestors.push(value)
   const contents = options.getContents?.(value) ?? value
   const json =
-    options.toBase64 && isLongBinary(contents)
-      ? createTagged(builtInName(contents), options.toBase64(viewBinary(contents)))
+    options.usesBase64 && isLongBinary(contents)
+      ? createTagged(builtInName(contents), encodeBase64(contents))
       : encodeContents(contents, encoding)
   ancestors.pop()
   const id = repeats.getId(value)
@@ -265,12 +265,14 @@ function decode(json: unknown, decoding: Decoding): unknown {
   return decoded
 }
 
-declare function atob(base64: string): string
+function encodeBase64(value: Binary): string {
+  const { buffer, byteOffset, byteLength } = viewBinary(value)
+  return new Uint8Array(buffer, byteOffset, byteLength).toBase64()
+}
 
 function decodeBase64(tag: string, base64: unknown): object | null {
   if (typeof base64 !== 'string' || base64.length < longBinaryMin) return null
-  const text = atob(base64)
-  const { buffer } = new Uint8Array(text.length).map((_, index) => text.charCodeAt(index))
+  const { buffer } = Uint8Array.fromBase64(base64)
   if (tag === 'ArrayBuffer') return buffer
   if (tag === 'DataView') return new DataView(buffer)
   const TypedArray = getField<new (buffer: ArrayBuffer) => object>(typedArrays, tag)

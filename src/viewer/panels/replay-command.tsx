@@ -56,6 +56,5 @@ function formatPlan({ embedded }: Viewer, { recording, live }: ShownRun): string
 }
 
 function toBase64Url(text: string): string {
-  const bytes = Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte))
-  return btoa(bytes.join('')).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')
+  return new TextEncoder().encode(text).toBase64({ alphabet: 'base64url', omitPadding: true })
 }

@@ -5,9 +5,8 @@ import { deserialize, serialize } from '../../../src/simulator/data/serialize.ts
 import { createBytes, listBinaries } from './graphs.ts'
 
 it('long binary data survives base64', () => {
-  const toBase64 = ({ buffer }: DataView) => Buffer.from(buffer).toString('base64')
   for (const value of listBinaries(createBytes(1_000))) {
-    const text = serialize(value, { toBase64 })
+    const text = serialize(value, { usesBase64: true })
     expect(text.length).toBeLessThan(1_400)
     expect(equal(deserialize(text), value)).toBe(true)
   }
