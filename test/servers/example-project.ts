@@ -79,10 +79,12 @@ export class ExampleProject {
         ({ name }) => dirname(name) === join(this.root, folder),
       )!
       const errors = [message, ...tests.flatMap((test) => test.failureMessages)].join('\n')
-      const statuses = tests.map(({ status }) => status)
+      const statuses = tests.map(({ status }) => status).sort()
+      // A planted bug fails exactly one of its example's tests.
+      const others = statuses.slice(1).fill('passed')
       expect
         .soft(statuses, `${folder}: ${errors}`)
-        .toEqual([failure === undefined ? 'passed' : 'failed'])
+        .toEqual([failure === undefined ? 'passed' : 'failed', ...others])
       if (failure !== undefined) expectExcerpt(errors, failure, folder)
       if (output !== undefined) expectExcerpt(stdout, output, folder)
     }

@@ -17,6 +17,7 @@ const slowNames = [
   'grpc',
   'hash-ring',
   'job-queue',
+  'message-broker',
   'packet-loss-and-latency',
   'retries',
 ]
