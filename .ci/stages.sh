@@ -23,6 +23,18 @@ count_tests() {
   ' "$reports"
 }
 
+# Prints the first ten failed tests in $reports, since a shortened log may have only the summary.
+list_failed_tests() {
+  node --eval '
+    const [folder] = process.argv.slice(1)
+    const reports = fs.readdirSync(folder).map((name) => JSON.parse(fs.readFileSync(`${folder}/${name}`, "utf8")))
+    const lines = reports.flatMap((report) => report.testResults).flatMap((file) =>
+      file.assertionResults.filter((test) => test.status === "failed").map((test) =>
+        `\n  ${path.relative(".", file.name)} > ${test.fullName}: ${test.failureMessages[0]?.split("\n")[0]}`))
+    console.log(lines.slice(0, 10).join(""))
+  ' "$reports"
+}
+
 # Prints the path of the file that records a pass of a stage on the present files, including those
 # that are not committed, with this Node and these settings. Fails under CI and outside a repository.
 locate_record() {
@@ -55,6 +67,7 @@ run_stage() {
     if ((${#failed_steps[@]} > 0)); then
       status=1
       result="FAILED in $((SECONDS - start)) s, at $(printf "'%s' " "${failed_steps[@]}")($((failed)) of $((passed + failed)) tests)"
+      result+=$(list_failed_tests) || true
     else
       result="passed in $((SECONDS - start)) s ($passed tests)"
       # If a file has changed meanwhile, no one version has passed.

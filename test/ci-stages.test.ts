@@ -14,7 +14,9 @@ const script = `
   }
   bad() { step false; step echo 'ran bad'; }
   silent() {
-    echo '{ "numPassedTests": 0, "numFailedTests": 1, "testResults": [] }' >"$reports/1.json"
+    local test='{ "status": "failed", "fullName": "adds", "failureMessages": ["1 is not 2"] }'
+    echo '{ "numPassedTests": 0, "numFailedTests": 1, "testResults": [
+      { "name": "sum.test.ts", "assertionResults": ['"$test"'] }] }' >"$reports/1.json"
   }
   interrupted() { kill -INT $$; }
   editing() { step echo 'ran editing'; step touch edited; }
@@ -54,8 +56,9 @@ describe('the stages of .ci/run', { tags: ['posix', 'slow'] }, () => {
     })
   })
 
-  it('fail if a report has a failed test, whatever the exit codes', () => {
-    expect(run(['silent']).status).toBe(1)
+  it('fail if a report has a failed test, whatever the exit codes, and name it', () => {
+    const { status, summary } = run(['silent'])
+    expect([status, summary[1]]).toEqual([1, '  sum.test.ts > adds: 1 is not 2'])
   })
 
   it('are listed as unfinished after an interruption', () => {
