@@ -10,6 +10,7 @@ import {
   className,
   type Fields,
   isObject,
+  isTemporal,
   listChildren,
   setField,
 } from '../../simulator/data/kind.ts'
@@ -158,7 +159,7 @@ function describePart(
   const describe = (child: unknown) => describePart(child, path, repeats, isDetailed)
   if (types.isNativeError(value))
     return `${value.name === 'Error' ? className(value) : value.name}: ${value.message}`
-  if (types.isRegExp(value) || value instanceof URL) return String(value)
+  if (types.isRegExp(value) || value instanceof URL || isTemporal(value)) return String(value)
   if (isCommand(value)) return { [className(value)]: describe(value.input ?? { ...value }) }
   const kind = classify(value)
   if (kind === 'array') return Array.from(value as unknown[], describe)

@@ -83,6 +83,16 @@ export function builtInName(value: unknown): string {
   return Object.prototype.toString.call(value).slice('[object '.length, -1)
 }
 
+/**
+ * Whether an object is a value of Temporal, such as an `Instant`. It is opaque, but immutable, so
+ * copies share it, and its text has all its contents. That does not hold for a subclass.
+ */
+export function isTemporal(value: object): boolean {
+  if (classify(value) !== 'opaque') return false
+  const name = builtInName(value)
+  return name.startsWith('Temporal.') && name === `Temporal.${className(value)}`
+}
+
 /** The elements of a typed array, or the bytes of a buffer or a `DataView`. Not a copy. */
 export function binaryElements(value: Binary): ArrayLike<number | bigint> {
   if (!ArrayBuffer.isView(value)) return new Uint8Array(value)

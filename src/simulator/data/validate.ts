@@ -1,5 +1,13 @@
 import { UsageError } from '../kernel/errors.ts'
-import { builtInName, classify, className, isObject, type Kind, listChildren } from './kind.ts'
+import {
+  builtInName,
+  classify,
+  className,
+  isObject,
+  isTemporal,
+  type Kind,
+  listChildren,
+} from './kind.ts'
 
 /**
  * A part of a value that an execution mode (such as model checking, or copying a run to resume it
@@ -92,8 +100,8 @@ export function describeNonData(part: unknown, kind: Kind | null): string | null
 }
 
 /**
- * A {@link Restriction} that rejects objects that cannot be copied. It accepts errors and regular
- * expressions, which are shared instead because programs do not modify them.
+ * A {@link Restriction} that rejects objects that cannot be copied. It accepts errors, regular
+ * expressions and Temporal values, which are shared instead because programs do not modify them.
  */
 export function describeUnreadable(part: unknown, kind: Kind | null): string | null {
   // A copy's arrow functions and bound methods would still act on the original.
@@ -103,7 +111,7 @@ export function describeUnreadable(part: unknown, kind: Kind | null): string | n
   )
     return `an instance of ${className(part as object)} with a function in a field`
   if (kind !== 'opaque' || ['Error', 'RegExp'].includes(builtInName(part as object))) return null
-  return `an instance of ${className(part as object)}`
+  return isTemporal(part as object) ? null : `an instance of ${className(part as object)}`
 }
 
 /** Whether an object is of a built-in data type rather than a user-defined class. */

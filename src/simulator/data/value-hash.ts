@@ -4,7 +4,7 @@ import { hashBytes } from './binary-hash.ts'
 import { clone } from './clone.ts'
 import { displayStyle } from './format.ts'
 import { measureGraph, RepeatFinder } from './graph.ts'
-import { builtInName, classify, type Fields, isObject, longBinaryMin } from './kind.ts'
+import { builtInName, classify, type Fields, isObject, isTemporal, longBinaryMin } from './kind.ts'
 import { type TextStyle, TextWriter } from './text-writer.ts'
 
 // Type tags, mixed in before each value so that values of different types hash differently.
@@ -121,7 +121,8 @@ class HashCacheEntry {
  * ignored.
  *
  * As in the deep hashes of saved failures, `NaN`, infinities and bigints hash as `null` by default,
- * and maps, sets and dates as `{}`. With `isExact`, their contents are hashed too.
+ * and maps, sets and dates as `{}`. With `isExact`, their contents are hashed too. Those of
+ * Temporal values always are.
  */
 export class ValueHash {
   /** One cache for each value of the `type` field. */
@@ -201,7 +202,8 @@ function hashRecord(
       hash = mixWord(hash + typeTags.integer, value)
     else hash = hashValue(value, hash, entry)
   }
-  if (cache.isExact && hasHiddenContents(fields)) hash = hashFormattedValue(fields, hash)
+  if (cache.isExact ? hasHiddenContents(fields) : count === 0 && isTemporal(fields))
+    hash = hashFormattedValue(fields, hash)
   return mixWord(hash + typeTags.record, count)
 }
 
@@ -222,7 +224,8 @@ function hashDeepTree(root: unknown, cache: HashCacheEntry): number {
         hash = mixWord(hash, hashText(name))
         yield field
       }
-      if (cache.isExact && hasHiddenContents(value)) hash = hashFormattedValue(value, hash)
+      if (cache.isExact ? hasHiddenContents(value) : isTemporal(value))
+        hash = hashFormattedValue(value, hash)
       hash = mixWord(hash + typeTags.record, count)
     }
   }
