@@ -1,7 +1,9 @@
 // A process cannot change its default locale, so each call that would use it gets another as an
 // argument. Likewise for the default time zone of a format.
 
+import { selfGuardingGlobals } from '../../simulator/simulation/determinism-guard.ts'
 import type { Patches } from './patches.ts'
+import { findTemporal, formatsInDefaultZone } from './temporal.ts'
 
 export interface IntlDefaults {
   /** Is called whenever code depends on the default. `undefined` keeps that of the machine. */
@@ -41,10 +43,27 @@ export function replaceIntlDefaults(
   ])
   replaceMethods(getDatePrototype(realm), addZone)
 
-  const temporal = Object(Reflect.get(realm, 'Temporal'))
+  const temporal = Object(findTemporal(realm))
   for (const name of Object.getOwnPropertyNames(temporal))
-    replaceMethods(Object(temporal[name].prototype), name === 'Instant' ? addZone : addLocale)
-  patches.replace(Object(temporal.Now), 'timeZoneId', (_, __, read) => getTimeZone() ?? read())
+    replaceMethods(
+      Object(temporal[name].prototype),
+      formatsInDefaultZone(name) ? addZone : addLocale,
+    )
+  const now = Object(temporal.Now)
+  patches.replace(now, 'timeZoneId', (_, __, read) => getTimeZone() ?? read())
+  for (const name of Object.getOwnPropertyNames(now).filter((it) => it.endsWith('ISO'))) {
+    const isSelfGuarding = selfGuardingGlobals?.has(now[name])
+    patches.replaceArguments(now, name, ([zone = getTimeZone()]) => [zone])
+    if (isSelfGuarding) selfGuardingGlobals!.add(now[name])
+  }
+
+  const navigatorPrototype = Object.getPrototypeOf(Object(realm.navigator))
+  patches.replace(navigatorPrototype, 'language', (_, __, read) => getLocale() ?? read())
+  // The original would cache the replaced language beyond the replay.
+  patches.replace(navigatorPrototype, 'languages', (_, __, read) => {
+    const locale = getLocale()
+    return locale === undefined ? read() : Object.freeze([locale])
+  })
 
   const known = new WeakSet<object>()
   for (const name of Object.getOwnPropertyNames(intl)) {

@@ -4,7 +4,8 @@ const timeMax = 8.64e15
 
 /** The rules of a time zone. A local time is in ms since 1970 on that zone's clocks. */
 export class ZoneRules {
-  readonly timeZone: string | undefined
+  /** The canonical name, such as `America/Los_Angeles` for `US/Pacific`. */
+  readonly timeZone: string
   private readonly formatOffset: (time: number) => string
   private readonly formatName: (time: number) => Intl.DateTimeFormatPart[]
 
@@ -12,7 +13,7 @@ export class ZoneRules {
   constructor(timeZone: string | undefined, locale: string | undefined) {
     const offsets = new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' })
     const names = new Intl.DateTimeFormat(locale, { timeZone, timeZoneName: 'long' })
-    this.timeZone = timeZone
+    this.timeZone = offsets.resolvedOptions().timeZone
     this.formatOffset = offsets.format
     this.formatName = names.formatToParts.bind(names)
   }

@@ -8,6 +8,7 @@ import perfHooks, {
   type EventLoopUtilization,
   performance as realPerformance,
 } from 'node:perf_hooks'
+import { createClockReaders, findTemporal } from '../../corpus/region/temporal.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { epoch } from '../../simulator/kernel/epoch.ts'
 import { type Micros, seconds } from '../../simulator/kernel/time.ts'
@@ -152,17 +153,19 @@ export function wrapDateFormats(realm = globalThis): void {
   })
 }
 
-/** `Temporal.Now` reads the real clock without using `Date`. Node.js can be built without it. */
-export function refuseTemporalClock(realm = globalThis): void {
-  const { Temporal: temporal } = realm as { Temporal?: { readonly Now: object } }
+/** In a handler, the clock is forbidden also in Jest's sandbox, where the guard sets no traps. */
+export function wrapTemporalClock(realm = globalThis): void {
+  const temporal = findTemporal(realm)
   if (temporal === undefined) return
-  for (const name of Object.getOwnPropertyNames(temporal.Now).filter((it) => it !== 'timeZoneId'))
-    wrapFunctions(temporal.Now, 'Temporal.Now.', {
-      [name]: (node) => {
-        throw node.refuse(
-          `called Temporal.Now.${name}`,
-          'Use Temporal.Instant.fromEpochMilliseconds(Date.now()).',
-        )
+  // The replay of a failure from another region replaces `timeZoneId`.
+  const readers = createClockReaders(temporal, () => temporal.Now.timeZoneId())
+  for (const [name, read] of Object.entries(readers))
+    wrap(temporal.Now, name, {
+      apply(original, self, args) {
+        const node = findCurrentNode()
+        if (node !== null) return read(readWallClock(node), args[0])
+        enforceDeterminismGuard(`Temporal.Now.${name}`)
+        return Reflect.apply(original, self, args)
       },
     })
 }
@@ -172,7 +175,7 @@ export function wrapClocks(): void {
   wrapDateFormats()
   wrapFile()
   wrapPerformance()
-  refuseTemporalClock()
+  wrapTemporalClock()
   const uptime = (node: Incarnation) => readUptime(node) / seconds(1)
   wrapFunctions(os, 'os.', { uptime })
   wrapFunctions(process, 'process.', { hrtime, uptime })

@@ -6,7 +6,7 @@ import { types } from 'node:util'
 import { isDeterminismGuardActive } from '../../simulator/simulation/determinism-guard.ts'
 import { consoleMethods } from '../../simulator/simulation/simulated-console.ts'
 import { observeAssertionLibraries } from '../checks/hidden-failures.ts'
-import { refuseTemporalClock, wrapDateFormats } from '../globals/clocks.ts'
+import { wrapDateFormats, wrapTemporalClock } from '../globals/clocks.ts'
 import { wrapStackFormatter } from '../globals/stack-formatter.ts'
 import { type AnyFunction, wrap, wrapGetter } from '../globals/wrappers.ts'
 import { wrapRaces } from '../run/continuations.ts'
@@ -118,7 +118,7 @@ export function wrapSandbox(sandbox: Sandbox): void {
   forward(sandbox, nodeFunctions, isInNode)
   forwardDate(sandbox)
   wrapDateFormats(sandbox)
-  refuseTemporalClock(sandbox)
+  wrapTemporalClock(sandbox)
   wrapRaces(sandbox)
   observeAssertionLibraries(sandbox)
   wrapStackFormatter(sandbox)

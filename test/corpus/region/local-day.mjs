@@ -12,14 +12,18 @@ const checks = {
   zone: () => new Date(0).getHours() !== 9,
   construction: () => new Date(1970, 0, 1, 9).getTime() !== 0,
   locale: () => Number.parseFloat((1.5).toLocaleString()) === 1.5,
+  // A handler may not read the clock.
+  temporal: (isInline) =>
+    isInline ? Temporal.Now.plainTimeISO().hour !== 9 : Temporal.Now.timeZoneId() !== 'Asia/Tokyo',
+  navigator: () => navigator.language !== 'de-DE',
   format: () => earlierFormat.format(0) !== '09',
   fixture: () => checks.zone(),
   date: () => midnight.toISOString().startsWith('2025-01-15'),
   copy: () => new Date(midnight).getUTCDate() === 15,
 }
 
-export function isCorrect() {
-  if (!FIXED) return checks[BY]()
+export function isCorrect(isInline = false) {
+  if (!FIXED) return checks[BY](isInline)
   // Correct wherever the whole process runs.
   if (BY === 'fixture' && noon.getHours() !== 12) throw new Error('The fixture is not at noon.')
   if (BY === 'date') return instant.getUTCFullYear() === 2025

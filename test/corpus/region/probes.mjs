@@ -48,6 +48,11 @@ export function probeDates() {
     ...texts.map((text) => `${text} ${Date.parse(text)} ${new Date(text).getTime()}`),
     new Intl.DateTimeFormat('en-GB', { timeStyle: 'long' }).format(0),
     Intl.DateTimeFormat().resolvedOptions().timeZone,
+    Temporal.Now.timeZoneId(),
+    Temporal.Now.zonedDateTimeISO().timeZoneId,
+    new Temporal.Instant(0n).toLocaleString(),
+    new Temporal.ZonedDateTime(0n, 'Asia/Dubai').toLocaleString(),
+    Temporal.PlainDateTime.from('2025-03-30T02:30').toLocaleString(),
     new Date(0).toLocaleString('en-US', { timeZone: 'Asia/Dubai' }),
     `${new Date(0).constructor === Date} ${new Date(0) instanceof Date}`,
   ]
@@ -67,5 +72,8 @@ export function probeLocale() {
     new Intl.ListFormat().format(['a', 'b']),
     new Intl.RelativeTimeFormat().format(-1, 'day'),
     Intl.NumberFormat().resolvedOptions().locale,
+    Temporal.Duration.from({ hours: 1234 }).toLocaleString(),
+    navigator.language,
+    navigator.languages.join(),
   ]
 }

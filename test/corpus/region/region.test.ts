@@ -65,6 +65,8 @@ it.each([
   [{ timeZone: 'Mars/Olympus' }, () => new Date(0).getHours()],
   [{ timeZone: 'Mars/Olympus' }, () => new Date(2025, 0)],
   [{ timeZone: 'Mars/Olympus' }, () => new Date(0).toLocaleString('en-US')],
+  [{ timeZone: 'Mars/Olympus' }, () => Temporal.Now.timeZoneId()],
+  [{ locale: 'tlh' }, () => navigator.language],
   [{ locale: 'tlh' }, () => 'a'.localeCompare('b')],
 ])('a pass in the unknown region %j is undecided only if it has read that', (region, read) => {
   const pass = (work: () => unknown) =>

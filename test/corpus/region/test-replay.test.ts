@@ -11,7 +11,7 @@ const here = { TZ: 'UTC', LC_ALL: 'en_US.UTF-8' }
 
 const tests = {
   inline: `import { simulated } from 'lightcone/inline'
-    test('bills', () => simulated({ seeds: 2, diagnostics: { 'identical-runs': 'off' } }, async () => expect(isCorrect()).toBe(true)))`,
+    test('bills', () => simulated({ seeds: 2, diagnostics: { 'identical-runs': 'off' } }, async () => expect(isCorrect(true)).toBe(true)))`,
   uphold: `import 'lightcone/vitest'
     test('bills', () => expect(billing).toUphold({ save: true, file: 'billing.mjs' }))`,
 }
@@ -44,6 +44,8 @@ describe('a failure from another region', { tags: ['slow', 'posix'] }, () => {
     ['zone', 'forks'],
     ['construction', 'threads'],
     ['locale', 'threads'],
+    ['temporal', 'threads'],
+    ['navigator', 'forks'],
   ])('that depends on the %s still fails in the pool %s', (BY, pool) => {
     const errors = expect.stringMatching(/(?:still fails|saved before).*Tokyo and the locale de-DE/)
     expect(run({ BY }, pool)).toMatchObject([{ errors }, { errors }])

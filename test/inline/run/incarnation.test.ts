@@ -165,13 +165,6 @@ const cases: Record<
       socket.on('secureConnect', () => db.put(1))
     },
   },
-  "Temporal's clock": {
-    advice: 'Temporal.Instant.fromEpochMilliseconds(Date.now())',
-    body(isFollowed, _sim, db) {
-      const { Instant, Now } = Temporal
-      return db.put(`${isFollowed ? Instant.fromEpochMilliseconds(Date.now()) : Now.instant()}`)
-    },
-  },
   'a wait for the clock': {
     advice: 'await a timer',
     async body(isFollowed, sim, db) {
