@@ -3,8 +3,9 @@
 
 import { Readable, Stream } from 'node:stream'
 import { types } from 'node:util'
+import { findTemporal } from '../../corpus/region/temporal.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
-import { builtInName, className } from '../../simulator/data/kind.ts'
+import { builtInName, className, isTemporal } from '../../simulator/data/kind.ts'
 import { createDate } from '../builtins/clocks.ts'
 import { stream } from '../builtins/streams.ts'
 import { asyncFunctionPrototype, EmulatedAsyncGenerator } from '../loop/coroutines.ts'
@@ -67,6 +68,7 @@ export class ValueConverter implements ValueConversion {
 
   toProgram(value: object, runInFake: Cross): object | undefined {
     const { boundary } = this
+    if (isTemporal(value)) return importTemporal(value, globalThis)
     if (types.isPromise(value)) return boundary.importPromise(value)
     if (types.isNativeError(value)) return this.importError(value)
     if (value instanceof AbortSignal) return this.mirror(value, (work) => boundary.enter(work))
@@ -86,6 +88,7 @@ export class ValueConverter implements ValueConversion {
     const { boundary } = this
     // The rest of a dead process's data never arrives.
     const enter: Cross = (work) => boundary.enter(work) ?? new Promise(() => {})
+    if (isTemporal(value)) return importTemporal(value, boundary.caller.testGlobals)
     if (types.isNativeError(value)) return this.exportError(value)
     if (value instanceof AbortSignal) return this.mirror(value, (work) => boundary.leave(work))
     if (value instanceof stream.Readable) return relayStream(value, Readable, enter)
@@ -136,6 +139,13 @@ export class ValueConverter implements ValueConversion {
 function replacePrototype(value: object, replacements: ReadonlyMap<object, object>): void {
   const prototype = replacements.get(Object.getPrototypeOf(value))
   if (prototype !== undefined) Reflect.setPrototypeOf(value, prototype)
+}
+
+/** Under Jest, the test has its own classes of Temporal. A polyfill's values stay as they are. */
+function importTemporal(value: object, realm: object): object | undefined {
+  const Class = Reflect.get(Object(findTemporal(realm)), className(value))
+  const isNative = String(value.constructor).includes('[native code]')
+  return Class && isNative && !(value instanceof Class) ? Class.from(value) : undefined
 }
 
 /** The source is left alone until the first item is requested. */

@@ -2,7 +2,7 @@
 
 import { createDate, now } from '../builtins/clocks.ts'
 import { currentProcess } from '../emulated-process.ts'
-import { findTimeZone } from './time-zone.ts'
+import { getTimeZoneId } from './time-zone.ts'
 
 /**
  * Fills in the locale argument at `localeIndex`, so that a call never falls back to the real
@@ -17,23 +17,18 @@ export function inLocale(localeIndex: number, ...args: unknown[]): unknown[] {
   return args
 }
 
+/** Fills in the program's zone among the options of a date format. */
+export function addTimeZone(options: unknown): object {
+  return { ...Object(options), timeZone: Object(options).timeZone ?? getTimeZoneId() }
+}
+
 /** Creates a formatter that defaults to the program's zone and to the node's current time. */
 function createDateTimeFormat(
   Class: typeof Intl.DateTimeFormat,
   [locales, options]: unknown[],
   target: typeof Class,
 ): object {
-  const format = Reflect.construct(
-    Class,
-    [
-      locales,
-      {
-        ...Object(options),
-        timeZone: Object(options).timeZone ?? findTimeZone()?.timeZone ?? 'UTC',
-      },
-    ],
-    target,
-  )
+  const format = Reflect.construct(Class, [locales, addTimeZone(options)], target)
   for (const name of ['format', 'formatToParts'] as const) {
     const method = format[name].bind(format)
     Object.defineProperty(format, name, { value: (date = now()) => method(date) })

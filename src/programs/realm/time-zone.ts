@@ -26,6 +26,10 @@ export function findTimeZone(): ZoneRules | null {
   }
 }
 
+export function getTimeZoneId(): string {
+  return findTimeZone()?.timeZone ?? 'UTC'
+}
+
 /** Returns the instant of a local time in the zone of the running program. */
 export function fromLocalTime(localTime: number): number {
   return findTimeZone()?.toUtc(localTime) ?? localTime
