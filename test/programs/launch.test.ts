@@ -108,7 +108,6 @@ describe('an addon that is not listed', () => {
 
 it('a missing global gets advice that can supply it', () => {
   expect(() => run('PerformanceMark')).not.toThrow('nodeVersion')
-  expect(() => run('Temporal.Now')).toThrow('through Date')
 })
 
 it("a missing global of Node is a usage error, and a misspelt one is the program's crash", () => {

@@ -20,6 +20,7 @@ import { evaluateGlobally, runtime } from '../realm/lowered-operations.ts'
 import { portableMath } from '../realm/math.ts'
 import { share } from '../realm/patches.ts'
 import { createStrictGlobal, GLOBALS_OF_NODE_24 } from '../realm/strict-global.ts'
+import { temporalGlobals, wrapTemporalFormats } from '../realm/temporal.ts'
 import { createTimeoutSignal } from '../timer-rules.ts'
 import { Blob, File } from '../web/blob.ts'
 import { MessageEvent } from '../web/events.ts'
@@ -122,6 +123,7 @@ const sharedGlobals = {
   ...timers,
   ...messageChannels,
   ...transformStreams,
+  ...temporalGlobals,
   MessageEvent,
   WebSocket,
   FormData,
@@ -243,6 +245,7 @@ function createNavigator(majorVersion: number): object {
 
 /** Creates the `globalThis` of a new process. */
 export function createGlobal(majorVersion: number): object {
+  wrapTemporalFormats()
   const global = Object.create(sharedGlobals)
   global.global = global
   global.globalThis = global

@@ -5,13 +5,12 @@ import { currentProcess, isInProcess } from '../emulated-process.ts'
  * install their polyfills.
  */
 const OPTIONAL_GLOBALS =
-  /^(Performance(Entry|Mark|Measure|ObserverEntryList|ResourceTiming)?|(Subtle)?Crypto|(Close|Error)Event|EventSource|[Nn]avigator|URLPattern|(Async)?DisposableStack|Float16Array|Temporal|(local|session)?Storage|QuotaExceededError)$/
+  /^(Performance(Entry|Mark|Measure|ObserverEntryList|ResourceTiming)?|(Subtle)?Crypto|(Close|Error)Event|EventSource|[Nn]avigator|URLPattern|(Async)?DisposableStack|Float16Array|(local|session)?Storage|QuotaExceededError)$/
 
 /** The globals that a program has from `nodeVersion` 24 on. */
 export const GLOBALS_OF_NODE_24 = ['URLPattern', 'DisposableStack', 'Float16Array']
 
 function getAdvice(name: string): string {
-  if (name === 'Temporal') return 'load a polyfill, which reads the simulated clock through Date'
   return name === 'navigator' || GLOBALS_OF_NODE_24.includes(name)
     ? 'try the option nodeVersion, or load a polyfill'
     : 'load a polyfill'
