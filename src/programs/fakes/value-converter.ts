@@ -141,11 +141,10 @@ function replacePrototype(value: object, replacements: ReadonlyMap<object, objec
   if (prototype !== undefined) Reflect.setPrototypeOf(value, prototype)
 }
 
-/** Under Jest, the test has its own classes of Temporal. A polyfill's values stay as they are. */
+/** Under Jest, the test has its own classes of Temporal. */
 function importTemporal(value: object, realm: object): object | undefined {
   const Class = Reflect.get(Object(findTemporal(realm)), className(value))
-  const isNative = String(value.constructor).includes('[native code]')
-  return Class && isNative && !(value instanceof Class) ? Class.from(value) : undefined
+  return Class && !(value instanceof Class) ? Class.from(value) : undefined
 }
 
 /** The source is left alone until the first item is requested. */

@@ -85,12 +85,14 @@ export function builtInName(value: unknown): string {
 
 /**
  * Whether an object is a value of Temporal, such as an `Instant`. It is opaque, but immutable, so
- * copies share it, and its text has all its contents. That does not hold for a subclass.
+ * copies share it, and its text has all its contents. A subclass or a polyfill may differ.
  */
 export function isTemporal(value: object): boolean {
-  if (classify(value) !== 'opaque') return false
-  const name = builtInName(value)
-  return name.startsWith('Temporal.') && name === `Temporal.${className(value)}`
+  return (
+    classify(value) === 'opaque' &&
+    builtInName(value).startsWith('Temporal.') &&
+    /^function \w+\(\) \{\s*\[native code]/.test(String(value.constructor))
+  )
 }
 
 /** The elements of a typed array, or the bytes of a buffer or a `DataView`. Not a copy. */

@@ -42,7 +42,7 @@ it.each([
 
 it('a subclass may have state of its own', () => {
   class Deadline extends Temporal.Instant {}
-  expect(isTemporal(new Deadline(0n))).toBe(false)
+  expect([new Temporal.Instant(0n), new Deadline(0n)].map(isTemporal)).toEqual([true, false])
 })
 
 describe('in an inline test, a Temporal value', { tags: 'slow' }, () => {
