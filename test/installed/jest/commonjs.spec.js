@@ -31,6 +31,8 @@ describe.each(['real', 'fake'])('with %s timers outside', (kind) => {
       const times = [Date.now(), Date.parse(new Date()), savedNow()]
       expect(times).toEqual(times.map(() => Date.UTC(2025, 0, 1, 0, 0, 50)))
       expect(new Intl.DateTimeFormat('en', { timeZone: 'UTC' }).format()).toBe('1/1/2025')
+      expect(Temporal.Now.instant().epochMilliseconds).toBe(times[0])
+      expect(Temporal.Now.plainDateISO()).toBeInstanceOf(Temporal.PlainDate)
       expect(process.pid).toBeGreaterThanOrEqual(2 ** 22)
       // A real value would make the repeated run differ.
       sim.save('values', [
@@ -79,12 +81,14 @@ test('a program and a fake each get their own built-in classes', () =>
   run(async (sim) => {
     const create = () => ({
       list: [new Date(1), new Map([[1, new Set()]]), Buffer.of(1), new TypeError('a')],
+      at: new Temporal.Instant(1n),
     })
     const rows = []
     const db = sim.fake('db', { get: async () => create(), put: async (row) => rows.push(row) })
     sim.node('api', program('./fake-user.mjs', { modules: { db } }))
     const row = await sim.until(() => rows[0])
     expect(row).toStrictEqual(create())
+    expect(row.at).toBeInstanceOf(Temporal.Instant)
     for (const [index, type] of [Date, Map, Buffer, TypeError].entries())
       expect(row.list[index]).toBeInstanceOf(type)
   }))
@@ -122,6 +126,7 @@ test('a real socket is refused', async () => {
 test.each([
   ['Math.random', () => Math.random()],
   ['Date.now', () => Date.now()],
+  ['Temporal.Now.instant', () => Temporal.Now.instant()],
   ['setTimeout', () => setTimeout(() => {})],
 ])('a handler may not call %s', (name, call) => {
   const nodes = {
