@@ -6,6 +6,7 @@
 import nodeCrypto from 'node:crypto'
 import type { Runtime } from 'node:inspector'
 import { getHeapStatistics } from 'node:v8'
+import { findTemporal } from '../../corpus/region/temporal.ts'
 import { idleListeners, post, setBreakpoint } from '../inspector.ts'
 import { jestFile } from '../jest/jest-state.ts'
 import { type Incarnation, importOrderAdvice } from '../run/incarnation.ts'
@@ -17,10 +18,13 @@ import { isVitestClockFrame, mayHaveLoadedUserModules } from '../vitest/vitest-s
 /** If the wrappers are installed first, no module can have saved an original. */
 const isLoadedLate = mayHaveLoadedUserModules()
 
+const temporal = findTemporal(globalThis)
+
 /** Read when this module is loaded, which is before the wrappers are installed. */
 const originals: Readonly<Record<string, unknown>> = {
   Date,
   'Date.now': Date.now,
+  ...(temporal && { 'Temporal.Now.instant': Reflect.get(temporal.Now, 'instant') }),
   'Math.random': Math.random,
   'performance.now': performance.now,
   'process.hrtime': process.hrtime,

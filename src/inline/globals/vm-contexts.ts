@@ -1,6 +1,8 @@
-// A `vm` context has its own `Math` and `Date`. One in which a node runs code gets the virtual ones.
+// A `vm` context has its own `Math`, `Date` and `Temporal`. One in which a node runs code gets the
+// virtual ones.
 
 import vm from 'node:vm'
+import { findTemporal } from '../../corpus/region/temporal.ts'
 import { findCurrentNode } from '../run/incarnation.ts'
 import { wrap } from './wrappers.ts'
 
@@ -10,7 +12,11 @@ export function wrapVmContexts(): void {
     apply(original, script, args: [vm.Context]) {
       const [context] = args
       if (findCurrentNode() !== null)
-        for (const [name, value] of Object.entries({ Date, Math }))
+        for (const [name, value] of Object.entries({
+          Date,
+          Math,
+          Temporal: findTemporal(globalThis),
+        }))
           if (!Object.hasOwn(context, name))
             Object.defineProperty(context, name, { value, writable: true, configurable: true })
       return Reflect.apply(original, script, args)

@@ -6,7 +6,7 @@ import { Stream } from 'node:stream'
 import { types } from 'node:util'
 import { mapValues } from '../../simulator/data/collections.ts'
 import { printingWalk, RepeatFinder } from '../../simulator/data/graph.ts'
-import { className, type Fields, isObject } from '../../simulator/data/kind.ts'
+import { className, type Fields, isObject, isTemporal } from '../../simulator/data/kind.ts'
 import { describeBytes } from '../../simulator/trace/binary-text.ts'
 import { hideCredentials } from '../../simulator/trace/credentials.ts'
 import { isEmitterField } from '../fakes/entries.ts'
@@ -147,7 +147,7 @@ function replaceOpaque(value: unknown, isRoot = false): unknown {
   if (value instanceof Stream && !isRoot) return '<stream>'
   if (handleMethods.some((name) => name in value)) return '<handle>'
   if (types.isDate(value)) return new Date(value)
-  if (types.isRegExp(value) || value instanceof URL) return String(value)
+  if (types.isRegExp(value) || value instanceof URL || isTemporal(value)) return String(value)
   if (types.isNativeError(value) && Object.keys(value).length === 0)
     return `${className(value)}: ${readField(value, 'message') ?? ''}`
   if (ArrayBuffer.isView(value) || types.isArrayBuffer(value)) return describeBytes(value)

@@ -2,11 +2,13 @@
 
 import { inspect, types } from 'node:util'
 import { captureFrames } from '../../corpus/caller.ts'
-import { className, isObject } from '../../simulator/data/kind.ts'
+import { formatValue } from '../../simulator/data/format.ts'
+import { className, isObject, isTemporal } from '../../simulator/data/kind.ts'
 import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { UnavailableStateError, UsageError } from '../../simulator/kernel/errors.ts'
 import { runAsObserver } from '../../simulator/kernel/observation.ts'
 import { isThenable } from '../../simulator/node/step.ts'
+import { copyValue } from '../fakes/values.ts'
 import { createRejection } from '../sim-node.ts'
 import type { CapturedStack } from '../stack-frames.ts'
 import { observePromises } from './continuations.ts'
@@ -100,4 +102,9 @@ function isProblem(item: unknown): boolean {
   return !('__flags' in Object(item)) && !isThenable(item)
 }
 
-const formatItem = (item: unknown) => inspect(item, { depth: 1, breakLength: Infinity })
+function formatItem(item: unknown): string {
+  // `inspect` prints every Temporal value as `{}`.
+  const reveal = (part: object) =>
+    isTemporal(part) ? { [inspect.custom]: () => formatValue(part) } : undefined
+  return inspect(copyValue(item, reveal), { depth: 1, breakLength: Infinity })
+}

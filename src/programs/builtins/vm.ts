@@ -11,6 +11,7 @@ import { evaluateGlobally, runtime } from '../realm/lowered-operations.ts'
 const EMULATED_GLOBALS = [
   'Promise',
   'Date',
+  'Temporal',
   'Math',
   'Intl',
   'WeakRef',

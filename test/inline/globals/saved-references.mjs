@@ -16,12 +16,14 @@ const saveFunctions = () => [
 ]
 const savedEarly = saveFunctions()
 const [RealDate, now, random, randomInt] = [Date, Date.now, Math.random, crypto.randomInt]
+const { instant } = Temporal.Now
 const { simulated } = await import(process.argv[2])
 const runOnce = (body) => simulated({ seed: 1, corpus: false }, body)
 
 const leaks = [
   [() => new RealDate(), /real Date at/],
   [() => now(), /real Date.now at/],
+  [() => instant(), /real Temporal.Now.instant at/],
   [() => random(), /real Math.random at/],
   [() => randomInt(2), /real crypto.randomInt at/],
 ]
