@@ -85,6 +85,10 @@ describe.each([
     expect(runNode(0, jest, '--preset=lightcone', 'event-loop')).toContain('2 passed')
   })
 
+  it("keeps the node in the callbacks of the sandbox's built-ins", () => {
+    expect(runNode(0, jest, '--preset=lightcone', 'unhooked')).toContain('2 passed')
+  })
+
   it('empties the pools of nanoid and uuid in the sandbox', () => {
     expect(runNode(0, jest, '--preset=lightcone', 'random-ids')).toContain('3 passed')
   })

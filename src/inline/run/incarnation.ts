@@ -142,6 +142,11 @@ export class Incarnation implements Owner {
     return this.immediateStreak > pollingIterationsMin
   }
 
+  /** Each promise refers to its owner, which would otherwise be printed with the whole run. */
+  [Symbol.for('nodejs.util.inspect.custom')](): string {
+    return '[internal]'
+  }
+
   /** Sets a virtual timer, and returns a function that cancels it. */
   setTimer(
     name: string,
@@ -375,6 +380,8 @@ export class Incarnation implements Owner {
         `started real asynchronous work (${type})`,
         `The code may have saved a function of crypto when it was loaded. ${importOrderAdvice} If that does not help: ${realWorldAdvice}`,
       )
+    else if (type === 'PerformanceObserver')
+      this.refuse('created an entry for a PerformanceObserver', 'Use performance.getEntries().')
     else if (type === 'TCPWRAP' || type === 'TLSWRAP')
       this.refuse('created a real socket', `Use net.connect or tls.connect. ${importOrderAdvice}`)
     else this.refuse(`started real asynchronous work (${type})`, realWorldAdvice)

@@ -4,11 +4,17 @@
 // macrotask, so no real timer or I/O callback can interleave with it, and any other kind of async
 // resource that a node creates is a leak into the real world.
 
-import { AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks'
+import {
+  AsyncLocalStorage,
+  AsyncResource,
+  createHook,
+  executionAsyncResource,
+} from 'node:async_hooks'
 import { clearImmediate, clearTimeout } from 'node:timers'
 import type { ContinuationCounter } from '../../programs/loop/continuation-counter.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { isDrawingMasks } from '../sockets/early-undici.ts'
+import { captureStack } from '../stack-frames.ts'
 import { discardMicrotasks, drainMicrotasks, isDiscarding } from './microtasks.ts'
 
 /** The owner of running code: a node between one start and the next crash. */
@@ -40,15 +46,18 @@ const synchronousTypes = new Set([
 const ownerKey = Symbol('lightcone.owner')
 type Resource = { [ownerKey]?: Owner }
 
-/** The owner of the code that is running now. */
-let currentOwner: Owner | null = null
+/** Carries the owner to the callbacks that V8 runs without a hook. See `unhooked-callbacks.ts`. */
+export const unhookedOwner = new AsyncLocalStorage<Owner>()
+
+/** The owner of the code that is running now; `undefined` in a callback that has had no hook. */
+let currentOwner: Owner | null | undefined = null
 /** The owner whose event is being handled, which may wake the code of others. */
 let activeOwner: Owner | null = null
 let areLeaksIgnored = false
 let isTracking = false
 /** Whether a node has ever started real I/O, whose callback runs after the test. */
 export let hasLeakedIo = false
-const outerOwners: (Owner | null)[] = []
+const outerOwners: (Owner | null | undefined)[] = []
 /** Cancel the real timers that nodes have set. */
 const leakedTimers: (() => void)[] = []
 /** Run when the current event has no callbacks left. */
@@ -56,7 +65,8 @@ const finalCallbacks: (() => void)[] = []
 /** Run when tracking ends, after each slice of runs. */
 export const cleanups: (() => void)[] = []
 
-export const getCurrentOwner = (): Owner | null => currentOwner
+export const getCurrentOwner = (): Owner | null =>
+  currentOwner === undefined ? (unhookedOwner.getStore() ?? null) : currentOwner
 
 export const getActiveOwner = (): Owner | null => activeOwner
 
@@ -70,28 +80,39 @@ const hook = createHook({
   init(_id, type, _triggerId, resource) {
     activeOwner?.counter.sampleStack()
     if (isDiscarding && type === 'TickObject') Object.assign(resource, { callback() {} })
-    if (currentOwner === null) return
-    ;(resource as Resource)[ownerKey] = currentOwner
+    const owner = getCurrentOwner()
+    if (owner === null) return
+    ;(resource as Resource)[ownerKey] = owner
+    noteUnhookedCallback()
     if (synchronousTypes.has(type) || resource instanceof AsyncResource) return
+    // Cancelling this immediate would silence every observer for the life of the process.
+    if (type === 'Immediate' && captureStack().stack?.includes('node:internal/perf/observe'))
+      return owner.onLeak('PerformanceObserver')
     if (type === 'Timeout') leakedTimers.push(() => clearTimeout(resource as NodeJS.Timeout))
     if (type === 'Immediate') leakedTimers.push(() => clearImmediate(resource as NodeJS.Immediate))
     if (areLeaksIgnored || (type === 'RANDOMBYTESREQUEST' && isDrawingMasks())) return
     hasLeakedIo ||= type !== 'Timeout' && type !== 'Immediate'
-    currentOwner.onLeak(type)
+    owner.onLeak(type)
   },
   before() {
     outerOwners.push(currentOwner)
     if (activeOwner === null) return
     countContinuation(activeOwner)
     const owner = getOwner(executionAsyncResource())
-    if (owner === undefined) return
-    currentOwner = owner
-    if (owner !== activeOwner) owner.onResume(activeOwner)
+    currentOwner = owner ?? currentOwner ?? null
+    if (owner !== activeOwner) owner?.onResume(activeOwner)
   },
   after() {
-    currentOwner = outerOwners.pop() ?? null
+    currentOwner = outerOwners.length > 0 ? outerOwners.pop() : null
   },
 })
+
+/** Does the work of `before` for a callback without a hook, at each sign that it runs. */
+export function noteUnhookedCallback(): void {
+  if (currentOwner !== undefined || activeOwner === null) return
+  countContinuation(activeOwner)
+  if (getCurrentOwner() !== activeOwner) getCurrentOwner()?.onResume(activeOwner)
+}
 
 function countContinuation(owner: Owner): void {
   const loopError = owner.counter.add()
@@ -112,7 +133,7 @@ export function runAsOwner(owner: Owner, callback: () => void): void {
   } catch (error) {
     owner.fail(error)
   }
-  currentOwner = null
+  currentOwner = undefined
   try {
     drainMicrotasks()
     while (finalCallbacks.length > 0) finalCallbacks.shift()!()
@@ -125,7 +146,7 @@ export function runAsOwner(owner: Owner, callback: () => void): void {
 
 /** Runs synchronous work of the current owner after all the promise callbacks of this event. */
 export function runAtEndOfEvent(work: () => void): void {
-  const owner = currentOwner
+  const owner = getCurrentOwner()
   finalCallbacks.push(() => runWithOwner(owner, work))
 }
 
