@@ -108,6 +108,18 @@ function wrapPerformance(): void {
       )
     },
   })
+  const histogram = perfHooks.createHistogram({ highest: 2, figures: 1 })
+  wrapFunctions(Object.getPrototypeOf(histogram), 'RecordableHistogram.', {
+    recordDelta(node) {
+      throw node.refuse('called recordDelta', 'Record a difference of process.hrtime.bigint().')
+    },
+  })
+  wrapFunctions(perfHooks.PerformanceObserver.prototype, 'PerformanceObserver.', {
+    observe(node, _args, callOriginal, observer: { disconnect(): void }) {
+      node.run.cleanups.push(() => observer.disconnect())
+      return callOriginal()
+    },
+  })
   wrapGetter(
     Object.getPrototypeOf(realPerformance),
     'timeOrigin',

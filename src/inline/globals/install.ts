@@ -8,6 +8,7 @@ import { guardLookups } from '../real-sockets/lookup-guard.ts'
 import { guardThreads } from '../real-sockets/thread-guard.ts'
 import { guardRealSockets } from '../real-sockets/write-guard.ts'
 import { wrapRaces } from '../run/continuations.ts'
+import { wrapUnhookedCallbacks } from '../run/unhooked-callbacks.ts'
 import { wrapHttp } from '../sockets/http.ts'
 import { wrapHttp2 } from '../sockets/http2.ts'
 import { wrapNet } from '../sockets/net.ts'
@@ -81,6 +82,7 @@ export function installGlobals(): void {
   if (vi !== undefined) trackSpies(vi)
   observeAssertionErrors()
   wrapRaces()
+  wrapUnhookedCallbacks()
   jestFile?.wrapGlobals()
   // Updates named imports, such as `import { setTimeout } from 'node:timers/promises'`.
   syncBuiltinESMExports()

@@ -11,6 +11,7 @@ import { wrapStackFormatter } from '../globals/stack-formatter.ts'
 import { type AnyFunction, wrap, wrapGetter } from '../globals/wrappers.ts'
 import { wrapRaces } from '../run/continuations.ts'
 import { getActiveOwner } from '../run/ownership.ts'
+import { wrapUnhookedCallbacks } from '../run/unhooked-callbacks.ts'
 import { wrapWebAssembly } from '../sockets/http.ts'
 
 export type Sandbox = typeof globalThis
@@ -120,6 +121,7 @@ export function wrapSandbox(sandbox: Sandbox): void {
   wrapDateFormats(sandbox)
   wrapTemporalClock(sandbox)
   wrapRaces(sandbox)
+  wrapUnhookedCallbacks(sandbox)
   observeAssertionLibraries(sandbox)
   wrapStackFormatter(sandbox)
   wrapWebAssembly(sandbox)
