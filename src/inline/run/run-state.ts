@@ -158,7 +158,7 @@ export class RunState {
   }
 }
 
-interface FailedAssertion {
+export interface FailedAssertion {
   readonly node: string
   /** That of its node when it failed. */
   readonly eventCount: number

@@ -48,7 +48,7 @@ export class PolledMatcher {
     return Reflect.apply(Reflect.get(owner, path.at(-1)!), owner, args)
   }
 
-  /** Like `match`, for an attempt whose error will be discarded. */
+  /** Like `match`, for an attempt that is not the last. */
   matchOrReuseError(value: unknown): unknown {
     const inputs = this.canReuseError ? flattenPlainData([value, ...this.call.args]) : null
     const { failure } = this

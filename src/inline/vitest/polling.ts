@@ -5,7 +5,9 @@ import { ms } from '../../simulator/kernel/time.ts'
 import { isThenable } from '../../simulator/node/step.ts'
 import { trackAssertion } from '../globals/assertions.ts'
 import { wrapFunctions } from '../globals/wrappers.ts'
+import { getDeadlines } from '../run/deadlines.ts'
 import type { Incarnation } from '../run/incarnation.ts'
+import type { FailedAssertion } from '../run/run-state.ts'
 import { type MatcherCall, PolledMatcher } from './polled-matcher.ts'
 import { findVitestExports, getPollDefaults, listExpects } from './vitest-state.ts'
 
@@ -16,6 +18,8 @@ interface PollOptions {
   readonly message?: string
 }
 
+type PollCallback = (context: { readonly signal: AbortSignal }) => unknown
+
 type WaitArguments = [attempt: () => unknown, options?: number | PollOptions]
 
 /** `waitFor` retries until nothing is thrown, and `waitUntil` until the result is truthy. */
@@ -24,8 +28,11 @@ function wait(
   method: 'waitFor' | 'waitUntil',
   [attempt, options = {}]: WaitArguments,
 ): Promise<unknown> {
-  const { interval = 50, timeout = 1_000 }: PollOptions =
-    typeof options === 'number' ? { timeout: options } : options
+  const {
+    interval = 50,
+    timeout = 1_000,
+    message,
+  }: PollOptions = typeof options === 'number' ? { timeout: options } : options
   const timedWait = run.beginWait(`vi.${method}`)
   let lastError: unknown = new Error(`Timed out in ${method}!`)
   return new Promise((resolve, reject) => {
@@ -43,7 +50,7 @@ function wait(
     const onError = (error: unknown) => {
       status = 'idle'
       lastError = error
-      if (method === 'waitUntil') settle(reject, error)
+      if (method === 'waitUntil') settle(reject, addMessage(error, message))
       else run.failedAssertions.delete(error as Error)
     }
     const check = () => {
@@ -61,7 +68,7 @@ function wait(
     if (check() === 'settled') return
     const expire = () => {
       run.expiredWaits.set(lastError, timedWait)
-      settle(reject, lastError)
+      settle(reject, addMessage(lastError, message))
     }
     timers.push(
       setTimeout(expire, timeout + timedWait.extension / ms(1)),
@@ -70,29 +77,65 @@ function wait(
   })
 }
 
-/** Retries an assertion. The first attempt that starts after the timeout is the last. */
+/** Retries an assertion. The timeout also ends an attempt in progress, and aborts its signal. */
 async function retry(
-  { run }: Incarnation,
-  check: (isLast: boolean) => Promise<unknown>,
+  node: Incarnation,
+  read: PollCallback,
+  matcher: PolledMatcher,
   options: PollOptions,
 ): Promise<unknown> {
+  const { run, instance } = node
   const defaults = getPollDefaults()
   const { interval = defaults.interval ?? 50, timeout = defaults.timeout ?? 1_000 } = options
   const timedWait = run.beginWait('expect.poll')
-  const deadline = performance.now() + timeout + timedWait.extension / ms(1)
-  for (;;) {
-    const isLast = performance.now() >= deadline
-    try {
-      return await check(isLast)
-    } catch (error) {
-      if (isLast) {
-        run.expiredWaits.set(error, timedWait)
-        throw error
-      }
-      run.failedAssertions.delete(error as Error)
-    }
-    await new Promise((resolve) => setTimeout(resolve, interval))
+  const dueAt = instance.ctx.steadyNow + Math.round(timeout * ms(1)) + timedWait.extension
+  const findTimeLeft = () => Math.max(0, dueAt - instance.ctx.steadyNow)
+  const controller = new AbortController()
+  const { signal } = controller
+  const expiry = Promise.withResolvers<void>()
+  const expire = () => {
+    expiry.resolve()
+    controller.abort()
   }
+  const limit = (result: unknown) => {
+    if (!isThenable(result)) return result
+    getDeadlines(node).set(expire, findTimeLeft())
+    return Promise.race([result, expiry.promise])
+  }
+  let lastError: unknown
+  let failure: FailedAssertion | undefined
+  while (!signal.aborted) {
+    try {
+      const value = await limit(read({ signal }))
+      if (signal.aborted) break
+      const isLast = findTimeLeft() / ms(1) <= interval
+      const result = await limit(isLast ? matcher.match(value) : matcher.matchOrReuseError(value))
+      if (signal.aborted) break
+      return result
+    } catch (error) {
+      if (error !== lastError) failure = run.failedAssertions.get(error as Error)
+      lastError = error
+      run.failedAssertions.delete(error as Error)
+    } finally {
+      getDeadlines(node).clear(expire)
+    }
+    const timeLeft = findTimeLeft() / ms(1)
+    await new Promise((resolve) => setTimeout(resolve, Math.min(interval, timeLeft)))
+    if (timeLeft <= interval) expire()
+  }
+  lastError ??= new Error("expect.poll() function didn't resolve in time.")
+  // Only now does the error count as a failed check, which a `catch` must not hide.
+  if (failure)
+    run.failedAssertions.set(lastError as Error, { ...failure, eventCount: node.eventCount })
+  run.expiredWaits.set(lastError, timedWait)
+  throw addMessage(lastError, options.message)
+}
+
+/** Puts the option `message` before that of an error, unless a matcher has done so. */
+function addMessage(error: unknown, message: string | undefined): unknown {
+  if (message && error instanceof Error && !error.message.startsWith(`${message}: `))
+    Reflect.set(error, 'message', `${message}: ${error.message}`)
+  return error
 }
 
 /** Records a chain such as `.not.toBe(1)`. */
@@ -113,14 +156,10 @@ export function wrapPolling(): void {
   })
   for (const expect of listExpects())
     wrapFunctions(expect, 'expect.', {
-      poll: (node, [read, options = {}]: [() => unknown, PollOptions?]) =>
+      poll: (node, [read, options = {}]: [PollCallback, PollOptions?]) =>
         recordMatcher((call) => {
           const matcher = new PolledMatcher(expect, call, options.message)
-          const check = async (isLast: boolean) => {
-            const value = await read()
-            return isLast ? matcher.match(value) : matcher.matchOrReuseError(value)
-          }
-          return trackAssertion(node, retry(node, check, options))
+          return trackAssertion(node, retry(node, read, matcher, options))
         }),
     })
 }

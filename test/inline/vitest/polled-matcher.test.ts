@@ -124,7 +124,7 @@ it('a poll counts as one assertion, as in vitest, and reports its last value', (
     const poll = expect.poll(read, { timeout: 200 }).toEqual({ n: 1 })
     const { actual } = await poll.catch((error) => error)
     const count = expect.getState().assertionCalls - assertionCalls
-    expect([count, values.length]).toEqual([1, 5])
+    expect([count, values.length]).toEqual([1, 4])
     expect(actual).toBe(values.at(-1))
     await expect(poll).rejects.toThrow('to deeply equal')
   }))

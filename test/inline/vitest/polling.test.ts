@@ -1,6 +1,8 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { ms, serviceFaults } from 'lightcone'
 import { simulated } from 'lightcone/inline'
 import { describe, expect, it, vi } from 'vitest'
+import { version } from 'vitest/package.json'
 import { catchFailure, listWarnings, runOnce } from '../run-once.ts'
 
 type Poll = (read: () => number, options: { timeout: number; interval: number }) => Promise<unknown>
@@ -45,6 +47,85 @@ describe.each<[string, Poll, RegExp]>([
     expect(failure.message).toMatch(/every message takes \d+ ms/)
     expect(failure.message).toMatch(/^✗ .*polling\.test\.ts:\d+/m)
   })
+})
+
+const fail = () => Promise.reject(new Error('down'))
+
+describe.each<[string, (body: () => unknown) => unknown]>([
+  ['a run', runOnce],
+  ...(version.startsWith('4.') ? [] : [['vitest itself', (body) => body()] as never]),
+])('in %s', (_, run) => {
+  const options = { timeout: 100, interval: 10 }
+
+  it("a poll's timeout ends an attempt, and aborts its signal", () =>
+    run(async () => {
+      const signals: AbortSignal[] = []
+      const read = ({ signal }) => signals.push(signal) && delay(600, 'ready', { signal })
+      await expect(expect.poll(read, options).toBe('ready')).rejects.toThrow(
+        "expect.poll() function didn't resolve in time.",
+      )
+      expect(signals.map(({ aborted }) => aborted)).toEqual([true])
+    }))
+
+  it('a poll whose attempt hangs reports the error of the one before', () =>
+    run(async () => {
+      let count = 0
+      const read = () => (count++ === 0 ? 0 : new Promise(() => {}))
+      await expect(expect.poll(read, options).toBe(1)).rejects.toThrow('expected +0 to be 1')
+    }))
+
+  it("a poll's timeout ends the wait between attempts", () =>
+    run(async () => {
+      let count = 0
+      const poll = expect.poll(() => count++, { timeout: 20, interval: 5_000 }).toBe(1)
+      await expect(poll).rejects.toThrow('expected +0 to be 1')
+    }))
+
+  it('the signal of a poll that has passed is never aborted', () =>
+    run(async () => {
+      const signals: AbortSignal[] = []
+      await expect.poll(async ({ signal }) => signals.push(signal), options).toBe(1)
+      await delay(120)
+      expect(signals[0]!.aborted).toBe(false)
+    }))
+
+  it('the option message begins the error', () =>
+    run(async () => {
+      const named = { timeout: 20, message: 'db' }
+      await expect(expect.poll(fail, named).toBe(1)).rejects.toThrow(/^db: down/)
+      await expect(expect.poll(() => 0, named).toBe(1)).rejects.toThrow(/^db: expected/)
+      await expect(vi.waitFor(fail, named)).rejects.toThrow(/^db: down/)
+      await expect(vi.waitUntil(fail, named)).rejects.toThrow(/^db: down/)
+    }))
+})
+
+it.each([
+  ['between attempts', () => 0],
+  ['in an attempt', () => delay(600)],
+])('a poll fails exactly at its timeout %s', (_, read) =>
+  runOnce(async () => {
+    const start = Date.now()
+    await expect(expect.poll(read, { timeout: 120 }).toBe(1)).rejects.toThrow()
+    expect(Date.now() - start).toBe(120)
+  }),
+)
+
+it('a poll that ends an attempt is located', { tags: 'slow' }, async () => {
+  const failure = await catchFailure(
+    runOnce(async () => {
+      await expect.poll(() => delay(600, 1), { timeout: 100 }).toBe(1)
+    }),
+  )
+  expect(failure.message).toMatch(/^✗ .*polling\.test\.ts:\d+/m)
+})
+
+it('a catch does not hide the failure of a poll', { tags: 'slow' }, async () => {
+  const body = () =>
+    expect
+      .poll(() => 0, { timeout: 20 })
+      .toBe(1)
+      .catch(() => {})
+  await expect(runOnce(body, { budget: 0 })).rejects.toThrow('hid its error')
 })
 
 it('keepGoing tells equal errors of two polls apart', { tags: 'slow' }, async () => {
