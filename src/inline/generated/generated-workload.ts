@@ -31,6 +31,7 @@ import {
   computeDigest,
   describeOperation,
   hasDigest,
+  isTree,
   observeOperation,
 } from './operation-text.ts'
 
@@ -228,7 +229,7 @@ function storeCommand(command: Command): StoredCommand {
 }
 
 function storeOperation(item: unknown, { seed, path }: Derived, index: number): unknown {
-  if (survivesJson(item)) return item
+  if (isTree(item) && survivesJson(item)) return item
   const generatedAs = describeOperation(item)
   return {
     generatedAs,

@@ -6,6 +6,13 @@
 
 import { digest } from '../../compiler/files.ts'
 import { getOrCreate, mapValues } from '../../simulator/data/collections.ts'
+import {
+  isSmallTree,
+  measureGraph,
+  printingWalk,
+  RepeatFinder,
+  type Walk,
+} from '../../simulator/data/graph.ts'
 import { classify, isObject } from '../../simulator/data/kind.ts'
 import { FormattedValue, shortJson } from '../../simulator/trace/short-json.ts'
 import { type CommandWrapper, isCommand, isCommandList } from './nested-commands.ts'
@@ -73,16 +80,30 @@ function format(item: unknown, describe: (object: object) => string): string {
   return isInstance(item) && !isCommandList(item) ? `${item.constructor.name} ${text}` : text
 }
 
+/** Whether a value can be walked along every path, as JSON is. */
+export function isTree(value: unknown): boolean {
+  const shape = isSmallTree(value) ? null : measureGraph(value, selectWalk(value))
+  return !shape?.isCyclic && !shape?.isDense
+}
+
+/** Cyclic values are often dense, so they get a small budget. Saved failures depend on both. */
+function selectWalk(value: unknown): Walk {
+  return measureGraph(value, printingWalk).isCyclic ? printingWalk : {}
+}
+
 /** Copies a value, with a text in place of each command and each object that prints itself. */
 function replaceObjects(
   value: unknown,
   describe: (object: object) => string,
   ancestors: readonly object[] = [],
+  repeats = new RepeatFinder(value, selectWalk(value)),
 ): unknown {
   if (Object.is(value, -0)) return new FormattedValue('-0')
   if (!isObject(value)) return value
   if (ancestors.includes(value)) return new FormattedValue('(cycle)')
-  const replace = (child: unknown) => replaceObjects(child, describe, [...ancestors, value])
+  if (repeats.isRepeat(value)) return new FormattedValue('…')
+  const replace = (child: unknown) =>
+    replaceObjects(child, describe, [...ancestors, value], repeats)
   if (Array.isArray(value) || isCommandList(value)) return [...value].map(replace)
   if (value instanceof Set) return new Set([...value].map(replace))
   if (value instanceof Map) return new Map([...value].map(([k, v]) => [replace(k), replace(v)]))

@@ -9,7 +9,7 @@ import * as is from '../../simulator/options/checks.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
 import { observedItems } from '../fakes/values.ts'
 import { isCommandList } from '../generated/nested-commands.ts'
-import { describeOperation } from '../generated/operation-text.ts'
+import { describeOperation, isTree } from '../generated/operation-text.ts'
 import type { OperationItem } from '../report/code-describer.ts'
 import type { NodeDescriber } from '../report/node-describer.ts'
 import type { Sim } from '../sim-interface.ts'
@@ -17,7 +17,7 @@ import type { Incarnation } from './incarnation.ts'
 import { getCurrentOwner, runWithOwner } from './ownership.ts'
 
 const operationLength = 200
-/** Bounds the work on cyclic values. */
+/** Lists that are nested more deeply hold data, not steps. */
 const nestingMax = 3
 
 /** A saved failure must replay the same operations. */
@@ -68,7 +68,8 @@ export function addOperations(
 }
 
 function watchOperation(item: OperationItem, index: number, test: Incarnation, depth = 0): void {
-  for (const list of depth < nestingMax ? listNestedLists(item.list, index) : [])
+  const hasSteps = depth < nestingMax && isTree(item.list[index])
+  for (const list of hasSteps ? listNestedLists(item.list, index) : [])
     for (const [position, step] of list.entries()) {
       const text = shorten(describeOperation(step), operationLength)
       watchOperation({ text, list, parent: item }, position, test, depth + 1)

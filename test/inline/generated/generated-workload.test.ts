@@ -67,6 +67,36 @@ it('systematic runs go on to further workloads, as far as the seeds allow', asyn
   expect(callCoverage.calls).toHaveLength(1)
 })
 
+/** Generates users who each have `count` friends, themselves included. */
+const createFriends = (count: number) =>
+  fc.array(fc.nat(), { minLength: count, maxLength: count }).map((ids) => {
+    const users = ids.map((id) => ({ id, friends: [] as object[] }))
+    for (const user of users) user.friends.push(...users)
+    return users
+  })
+
+const createGraph = (arity) =>
+  Object(fc)
+    .entityGraph({ user: { id: fc.nat() } }, { user: { friends: { arity, type: 'user' } } })
+    .map(({ user }) => user)
+
+it.each([
+  ['a cycle', () => createFriends(2)],
+  ['a dense graph', () => createFriends(14)],
+  ['fc.entityGraph with single links', () => createGraph('1')],
+  ['fc.entityGraph with many links', () => createGraph('many')],
+])('runs, prints, saves and replays %s', { tags: 'slow' }, async (_, create) => {
+  const { corpus } = createCorpus()
+  const run = (check) =>
+    simulated({ operations: create(), seeds: 5, title: 'users', corpus }, (sim) => {
+      for (const user of sim.operations) check(user)
+    })
+  const hasNoLoop = (user) => expect([user.friends].flat().includes(user)).toBe(false)
+  await run(({ id }) => expect(id).toBeGreaterThanOrEqual(0))
+  await expect(run(hasNoLoop)).rejects.toThrow(/takes the operation \{"?id"?:.*Saved as/s)
+  await expect(run(hasNoLoop)).rejects.toThrow('still fails')
+})
+
 it('a stored operation is restored as the value that was generated', () => {
   const values = [-0, undefined, Number.NaN, new Date(5), new Map([[1, 2n]]), { a: [null, 'b'] }]
   const workload = new GeneratedWorkload(fc.constant(values))
