@@ -50,8 +50,7 @@ class WarmThread implements PoolWorker {
     const { watch, coverage } = options.project.vitest.config
     this.options = options
     this.idle = getIdleThreads(options.project)
-    // Early releases of vitest 4 pass only the name.
-    const environment = options.environment.name ?? options.environment
+    const environment = options.environment.name
     const isImportedByNode = options.project.config.experimental?.viteModuleRunner === false
     this.isReusable = watch && !coverage.enabled && environment === 'node' && !isImportedByNode
   }

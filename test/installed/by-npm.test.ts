@@ -303,8 +303,7 @@ describe('installed with the lowest versions that it allows', () => {
       ioredis: '5.6.0',
     })
     const lowest = ranges.map(([name, range]) => [name, minVersion(range)!.version])
-    // The first vitest 4 allows later releases of vite 7 than it works with.
-    consumer = newConsumer({ ...Object.fromEntries(lowest), vite: '7.1.12', '@types/node': '26' })
+    consumer = newConsumer({ ...Object.fromEntries(lowest), '@types/node': '26' })
     consumer.run('npm', 'install', tarball)
     const installed = lowest.map(([name]) => {
       const file = join(consumer.folder, 'node_modules', name!, 'package.json')

@@ -76,7 +76,7 @@ function restrictToTest(file: Task, title: string): void {
   for (let { suite } = test; suite !== undefined; suite = suite.suite) suites.push(suite)
   const end = () =>
     quit(findErrorMessage([test, ...suites]) ?? 'a hook failed, or the test ended early')
-  const { getSuiteHooks } = findVitestExports()!.TestRunner!
+  const { getSuiteHooks } = findVitestExports()!.TestRunner
   for (const suite of suites)
     Object.assign(getSuiteHooks(suite), { afterEach: [end], afterAll: [end] })
 }

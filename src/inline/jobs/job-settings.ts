@@ -26,8 +26,8 @@ export function readJobSettings(
 ): JobSettings | null {
   const requested = option ?? parseJobs(process.env.LIGHTCONE_JOBS)
   if (requested === 1) return null
-  if (findVitestExports()?.TestRunner === undefined) {
-    printObstacle('needs vitest 4.1 or later')
+  if (findVitestExports() === undefined) {
+    printObstacle('needs vitest')
     return null
   }
   if (isInOuterProperty) return { obstacle: 'does not apply within a property of fast-check' }

@@ -13,7 +13,7 @@ const pendingAnnotations: (() => unknown)[] = []
 
 /** A test may take `annotate` from its context before it calls `simulated`. */
 export function wrapTestContexts(): void {
-  wrap(findVitestExports()?.TestRunner?.prototype ?? {}, 'extendTaskContext', {
+  wrap(findVitestExports()?.TestRunner.prototype ?? {}, 'extendTaskContext', {
     apply(extend, runner, [context]) {
       deferAnnotations(context)
       return Reflect.apply(extend, runner, [context])

@@ -29,7 +29,7 @@ export function findVitestFile(): RunnerFile | undefined {
       whenCollected(file, () => {
         if (file.mode === 'skip') runWithoutTests(hook)
         // vitest runs these hooks in reverse.
-        else findVitestExports()?.TestRunner?.getSuiteHooks(file)?.afterAll.unshift(hook)
+        else findVitestExports()?.TestRunner.getSuiteHooks(file)?.afterAll.unshift(hook)
       })
     },
   }))

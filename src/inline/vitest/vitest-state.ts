@@ -125,8 +125,7 @@ interface VitestExports {
     useRealTimers(): unknown
     setConfig(config: { readonly testTimeout: number }): void
   }
-  /** Since vitest 4.1. */
-  readonly TestRunner?: {
+  readonly TestRunner: {
     readonly prototype: object
     readonly getSuiteHooks: (suite: Task) => { readonly afterAll: (() => void)[] }
   }

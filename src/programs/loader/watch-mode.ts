@@ -1,6 +1,6 @@
 // Vitest re-runs a test when a file that it imports is saved. Programs are read, not imported, so
 // this module adds their files to vitest's module graph. Vitest has no public API for that, so it
-// uses the internal RPC by which workers (4.1 and later) report natively imported modules.
+// uses the internal RPC by which workers report natively imported modules.
 import { isInstalled } from '../../compiler/files.ts'
 
 interface VitestWorker {
