@@ -89,7 +89,8 @@ function isDisruptedBefore(
   closings: readonly Step[],
 ): boolean {
   const { from, to, request, reply, outcome } = call
-  if (request.hitBy !== null) return request.sentIn! < next.request.sentIn!
+  // A late body lets concurrent requests in, which are no retries.
+  if (request.hitBy !== null && !request.bodyHeldFor) return request.sentIn! < next.request.sentIn!
   if (outcome === 'error' || reply?.hitBy) return (reply ?? request).sentIn! < next.request.sentIn!
   if (!hasFailed(call)) return false
   // Unless a connection between the two has ended, the call is merely in flight.

@@ -122,7 +122,7 @@ export function applyChange(
     const fraction = isFirstAttempt ? 1 : random.int(1, 99) / 100
     return faults.stall(target, fraction) ? faults : null
   }
-  const margin = drawLogUniform(random, ...margins) + estimateConnectionTime(target, rival)
+  const margin = drawMargin(target, rival, random)
   const includesTwins = random.chance(twinPercentage, 100)
   for (const overtaken of listOvertaken(parent, target, rival, includesTwins)) {
     const delayed = findDelayable(overtaken, rival)
@@ -131,6 +131,11 @@ export function applyChange(
     if (overtaken === target && !isDelayed) return null
   }
   return faults
+}
+
+/** Draws the time in µs by which a delay of the target is to outlast the rival's arrival. */
+export function drawMargin(target: Transfer, rival: Transfer, random: Random): Micros {
+  return drawLogUniform(random, ...margins) + estimateConnectionTime(target, rival)
 }
 
 /** Lists the target, and then the requests of other tasks that would take its place. */

@@ -1,7 +1,7 @@
 // The faults of one race run. Every limit that a test sets on them is checked here.
 
 import { sortBy, sumBy } from '../../simulator/data/collections.ts'
-import { atCall, getActionDuration } from '../../simulator/faults/call-fault.ts'
+import { atCall, getActionDuration, holdsBody } from '../../simulator/faults/call-fault.ts'
 import type { CallAction, CallFault } from '../../simulator/faults/fault.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import { faultsMax } from '../../simulator/simulation/calls/random-call-faults.ts'
@@ -60,17 +60,30 @@ export class FaultSet {
 
   /** Delays a transfer for a fraction of the time that the other delays leave, or of an equal part. */
   stall(target: Transfer, fraction: number): boolean {
+    return this.models.some((model) =>
+      this.extendDelay(model, target, Math.floor(fraction * this.computeLongestStall(model))),
+    )
+  }
+
+  /** Delays the body of a request by `by` µs, or else stalls it. Only `races()` allows that. */
+  holdBody(target: Transfer, by?: Micros): boolean {
     return this.models.some((model) => {
-      const equalPart = model.settings.lastFor[1] / (1 + this.placed.filter(isDelay).length)
-      const available = stallShare * Math.max(equalPart, getTimeLeft(model, this.placed))
-      const longest = model.settings.delaysManyCalls ? available : Math.min(available, serviceStall)
-      return this.extendDelay(model, target, Math.floor(fraction * longest))
+      const duration = by ?? Math.floor(this.computeLongestStall(model))
+      const action = createAction(model, 'delay', target, duration)
+      if (!model.settings.delaysManyCalls || action?.type !== 'hold') return false
+      return this.place(model, target, { ...action, bodyOnly: true })
     })
   }
 
   /** Makes a transfer arrive `by` µs later, if necessary at the expense of the longest delay. */
   delay(target: Transfer, by: Micros): boolean {
     return this.models.some((model) => this.extendDelay(model, target, by))
+  }
+
+  private computeLongestStall(model: ServiceModel): Micros {
+    const equalPart = model.settings.lastFor[1] / (1 + this.placed.filter(isDelay).length)
+    const available = stallShare * Math.max(equalPart, getTimeLeft(model, this.placed))
+    return model.settings.delaysManyCalls ? available : Math.min(available, serviceStall)
   }
 
   private extendDelay(model: ServiceModel, target: Transfer, by: Micros): boolean {
@@ -85,7 +98,7 @@ export class FaultSet {
     // The new fault moves the later ones, so their distances would be unknown.
     const others = this.placed.filter(
       (each) =>
-        each.target !== target &&
+        (each.target !== target || holdsBody(added.fault)) &&
         !(needsGap(each) && each.target.part.sequence > target.part.sequence),
     )
     const getStart = ({ fault, target }: PlacedFault) => ({ fault, at: target.part.at })
@@ -124,10 +137,8 @@ function fitDelays(model: ServiceModel, placed: PlacedFault[]): PlacedFault[] | 
   ).at(-1)!
   const by = getDuration(longest) - excess
   if (by < Math.max(1, model.settings.lastFor[0]) || placed.some(needsGap)) return null
-  const shortened: PlacedFault = {
-    ...longest,
-    fault: { ...longest.fault, action: { type: 'hold', by } },
-  }
+  const action = { ...longest.fault.action, type: 'hold', by } as const
+  const shortened: PlacedFault = { ...longest, fault: { ...longest.fault, action } }
   return placed.map((each) => (each === longest ? shortened : each))
 }
 

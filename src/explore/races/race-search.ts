@@ -21,12 +21,15 @@ import { ChangeQueue, hashChange } from './change-queue.ts'
 import { applyChange, type Change, findCorrection, listChanges } from './changes.ts'
 import { listEarlyTimerPlans } from './early-timers.ts'
 import { FaultSet, type PlacedFault } from './fault-set.ts'
+import { LateBodies } from './late-bodies.ts'
 import { listTransfers, type Transfer } from './transfers.ts'
 
 /** Runs are planned this far ahead, whatever the number of jobs, so that jobs can share them. */
 const lookahead = 4
 /** One in this many runs has no faults and a new seed, for other latencies and random values. */
 const newSeedInterval = 12
+/** A run with a late body follows each `interval` others, and `atEnd` more follow the last. */
+const lateBodyRuns = { interval: 12, atEnd: 4 }
 /** A search ends if this many seeds have offered no change. */
 const firstSeedsMax = 8
 /** These bound the memory of a search, and the time to repeat it. */
@@ -50,11 +53,12 @@ export class RaceSearch {
   private readonly number: number
   private readonly random: Random
   private readonly queue: ChangeQueue
+  private readonly lateBodies = new LateBodies()
   private readonly upcoming: Trial[] = []
   private readonly knownPlans = new Set<string>()
   private readonly knownBehaviours = new Set<number>()
-  /** These follow the first run, and are not changed further. */
-  private earlyTimerPlans: Plan[] = []
+  /** The runs with early timers or a late body. They come next, and are not changed further. */
+  private readonly leafPlans: Plan[] = []
   private seedCount = 0
   private runCount = 0
   private keptTransfers = 0
@@ -74,12 +78,12 @@ export class RaceSearch {
 
   /** The plans of the next runs. The search has ended if there are none. */
   get upcomingPlans(): Plan[] {
-    return [...this.earlyTimerPlans, ...this.upcoming.map(({ plan }) => plan)]
+    return [...this.leafPlans, ...this.upcoming.map(({ plan }) => plan)]
   }
 
   /** @param execute Runs a plan with `recordCalls: 'with-causes'`. */
   runNext(execute: (plan: Plan) => Run): Run {
-    if (this.earlyTimerPlans.length > 0) return execute(this.earlyTimerPlans.shift()!)
+    if (this.leafPlans.length > 0) return execute(this.leafPlans.shift()!)
     const trial = this.upcoming.shift()!
     const run = execute(trial.plan)
     this.runCount++
@@ -87,7 +91,10 @@ export class RaceSearch {
       this.observe(trial, run)
     this.planAhead()
     if (this.runCount === 1)
-      this.earlyTimerPlans = listEarlyTimerPlans(this.scenario, this.number, trial.models, run)
+      this.leafPlans.push(...listEarlyTimerPlans(this.scenario, this.number, trial.models, run))
+    const { interval, atEnd } = lateBodyRuns
+    const count = this.upcoming.length === 0 ? atEnd : Number(this.runCount % interval === 0)
+    this.leafPlans.push(...this.lateBodies.take(count))
     return run
   }
 
@@ -102,12 +109,13 @@ export class RaceSearch {
         ...each,
         target: sent.find((transfer) => transfer.isTargetOf(each.fault))!,
       }))
-    const changes = listChanges({
+    const parent = {
       base: depth === 0 ? throttleLoops(this.scenario, base, run) : base,
       faults: new FaultSet(models, effective),
       arrived,
       depth,
-    })
+    }
+    const changes = listChanges(parent)
     const correction = change && findCorrection(change, changes)
     if (correction) this.planChange(correction, 'correction')
     const behaviour = hashBehaviour(sent, changes) ^ hashOvertakenWork(sent, run.calls!)
@@ -115,6 +123,7 @@ export class RaceSearch {
     this.knownBehaviours.add(behaviour)
     this.keptTransfers += sent.length
     this.queue.add(changes, sent)
+    this.lateBodies.add(parent)
   }
 
   private planAhead(): void {

@@ -59,12 +59,14 @@ export class FaultNarrower {
       const { at, fault } = timed
       if (fault.type !== 'call' || fault.action.type !== 'hold' || context.limits.isScripted(timed))
         return []
-      const message = serialize([at, fault.from, fault.to, fault.name, fault.nth, fault.phase])
-      return { timed, fault, message, by: fault.action.by }
+      const { from, to, name, nth, phase, action } = fault
+      const message = serialize([at, from, to, name, nth, phase, action.bodyOnly === true])
+      return { timed, fault, message, action }
     })
     return [...groupBy(holds, ({ message }) => message).values()].some(([first, second]) => {
       if (first === undefined || second === undefined) return false
-      const fault = { ...first.fault, action: { type: 'hold', by: first.by + second.by } } as const
+      const action = { ...first.action, by: first.action.by + second.action.by }
+      const fault = { ...first.fault, action }
       const faults = plan.faults
         .filter((timed) => timed !== second.timed)
         .map((timed) => (timed === first.timed ? { ...timed, fault } : timed))

@@ -82,7 +82,7 @@ export function listFaultVariants(
   return variants
 }
 
-/** Returns variants that follow their call sooner, or have a shorter, rounder duration. */
+/** Returns variants that follow their call sooner, hold a whole request, or have a shorter, rounder duration. */
 function listCallFaultVariants(fault: CallFault): CallFault[] {
   const { after = 0, ...immediate } = fault
   const { action } = fault
@@ -92,6 +92,9 @@ function listCallFaultVariants(fault: CallFault): CallFault[] {
   return [
     ...(after > 0 ? [immediate] : []),
     ...(fault.tears ? [atDiskChange(fault, action).fault] : []),
+    ...(action.type === 'hold' && action.bodyOnly
+      ? [{ ...fault, action: { type: action.type, by: action.by } }]
+      : []),
     ...listShorter(after).map((time) => ({ ...fault, after: time })),
     ...listShorter(getActionDuration(action)).map((time) => ({
       ...fault,

@@ -8,6 +8,8 @@ import type { SimulatedEnvironment } from '../../simulator/simulation/loop/simul
 export interface LocalWork {
   /** What faults add to its usual time, in µs. */
   readonly delay: Micros
+  /** For a request with a body: how long after its headers that arrives, in µs. */
+  readonly bodyDelay: Micros
   /** Runs its callback. */
   readonly finish: () => void
 }
@@ -24,9 +26,10 @@ export function startLocalWork(
   callback: () => void,
 ): LocalWork {
   const request = findLocalCalls(host)?.request(host.id, operation)
-  if (request === undefined) return { delay: 0, finish: callback }
+  if (request === undefined) return { delay: 0, bodyDelay: 0, finish: callback }
   return {
     delay: request.delay,
+    bodyDelay: request.bodyDelay,
     finish() {
       request.markDelivered()
       callback()

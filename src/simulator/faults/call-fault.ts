@@ -45,6 +45,11 @@ export function isAtDiskChange({ from, to, name }: CallFault): boolean {
   return from === to && name.startsWith('disk ')
 }
 
+/** Whether a fault delays the body of a request, and not its headers. */
+export function holdsBody(fault: Fault | null | undefined): boolean {
+  return fault?.type === 'call' && fault.action.type === 'hold' && fault.action.bodyOnly === true
+}
+
 /** For how long an action has an effect, in µs; 0 if it has no duration. */
 export function getActionDuration(action: CallAction): Micros {
   if (isFaultAction(action)) return getDuration(action) ?? 0

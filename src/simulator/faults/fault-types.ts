@@ -185,14 +185,15 @@ export type CallPhase = 'request' | 'reply'
 
 /**
  * What happens at a call. `drop` loses the request or reply, and resets its connection if it has
- * one. `hold` delays it by `by` µs. `answer` loses an HTTP request or reply, gives the caller an
- * error with that status, and closes the connection. A fault is injected after the step that sends
- * it. If the connection ends, the data before the request or reply arrives, and `afterBytes` counts
- * from there. `disk-error` fails a program's call that changes files.
+ * one. `hold` delays it by `by` µs; with `bodyOnly`, the headers of an HTTP/1 request arrive on time,
+ * and its body that much later. `answer` loses an HTTP request or reply, gives the caller an error
+ * with that status, and closes the connection. A fault is injected after the step that sends it. If
+ * the connection ends, the data before the request or reply arrives, and `afterBytes` counts from
+ * there. `disk-error` fails a program's call that changes files.
  */
 export type CallAction<Id extends string = string> =
   | { readonly type: 'drop' }
-  | { readonly type: 'hold'; readonly by: Micros }
+  | { readonly type: 'hold'; readonly by: Micros; readonly bodyOnly?: boolean }
   | { readonly type: 'answer'; readonly status: number }
   | { readonly type: 'disk-error'; readonly error: DiskError }
   | Fault<Id>

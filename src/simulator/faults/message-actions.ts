@@ -39,12 +39,17 @@ export const messageActions: {
   },
   hold: {
     label: 'delay',
-    check: is.options({ type, by: is.time() }, ['by']),
+    check: is.options({ type, by: is.time(), bodyOnly: is.boolean() }, ['by']),
     example: { type: 'hold', by: 1_000_000 },
     getDuration: ({ by }) => by,
-    describe: ({ by }, target) => `hold ${target} back by ${formatTime(by)}`,
-    createPattern: (target, time) => `hold ${target} back by (?<by>${time})`,
-    parse: ({ by }) => ({ type: 'hold', by: parseTime(by!) }),
+    describe: ({ by, bodyOnly }, target) =>
+      `hold ${bodyOnly ? 'the body of ' : ''}${target} back by ${formatTime(by)}`,
+    createPattern: (target, time) => `hold (?<body>the body of )?${target} back by (?<by>${time})`,
+    parse: ({ by, body }) => ({
+      type: 'hold',
+      by: parseTime(by!),
+      ...(body && { bodyOnly: true }),
+    }),
   },
   answer: {
     label: 'error-reply',

@@ -8,7 +8,7 @@ import * as is from '../options/checks.ts'
 import { formatValue, invalid, locate } from '../options/messages.ts'
 import { diskFaultKinds } from '../storage/disk.ts'
 import { tearPoints } from '../storage/torn-write.ts'
-import { isAtDiskChange, isFaultAction } from './call-fault.ts'
+import { holdsBody, isAtDiskChange, isFaultAction } from './call-fault.ts'
 import { getRuntimeKind, type RuntimeFault } from './early-timers.ts'
 import {
   type CallFault,
@@ -195,6 +195,7 @@ function checkCallAction(fault: CallFault): void {
     action.type !== 'disk-error' || (from === to && phase === 'request'),
     "A disk error needs the request of a program's own call, such as `fs.write` #1 on api.",
   )
+  is.ensure(!holdsBody(fault) || phase === 'request', 'Only the body of a request can be held.')
   if (isFaultAction(action)) return
   getActionTraits(action).check(action, 'call.action')
   is.ensure(after === undefined, `'${action.type}' acts on the message at once. Remove call.after.`)

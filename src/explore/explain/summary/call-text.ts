@@ -2,6 +2,7 @@
 
 import { groupAdjacent, sortBy } from '../../../simulator/data/collections.ts'
 import { cutMiddle } from '../../../simulator/data/format.ts'
+import { holdsBody } from '../../../simulator/faults/call-fault.ts'
 import type { CallPhase } from '../../../simulator/faults/fault.ts'
 import { ms } from '../../../simulator/kernel/time.ts'
 import { parseConnection } from '../../../simulator/node/connection.ts'
@@ -47,7 +48,16 @@ export function formatCall(call: DescribedCall, transits: Transits, context: Tex
   if (isRefused(call)) return `${action} → ${call.replyText || 'refused'}`
   if (delivery === undefined) return `${action} (${describeUndelivered(request)})`
   const remark = call.request.completedIn === null ? ` (${to} gets only a part of it)` : ''
-  return action + remark + describeSending(request, context) + formatResult(call, transits, context)
+  const arrival = holdsBody(call.request.hitBy)
+    ? describeLateBody(call, context)
+    : remark + describeSending(request, context)
+  return action + arrival + formatResult(call, transits, context)
+}
+
+function describeLateBody({ to, request }: DescribedCall, { graph }: TextContext): string {
+  const completion = graph.byEvent.get(request.completedIn ?? -1)?.event
+  const end = completion ? `until ${formatRoundedTime(completion.at)}` : 'and never arrives whole'
+  return ` (${to} gets the headers, but the body is delayed ${end})`
 }
 
 /** Such as `n1 calls n2`. A reconnection that has no row of its own is mentioned here. */

@@ -24,11 +24,12 @@ export function coverSteps({ calls, graph }: Analysis, covered: Set<Step>): void
     cover(reply, from)
     for (const step of laterSends.flatMap((send) => graph.outcomes.get(send) ?? []))
       if (getLocalEffectKey(step) === '' && !hasOwnRow(step)) covered.add(step)
-    // The body of a stalled request arrives as a piece of its packet, which no step has sent.
-    const { isSplit, hitBy, deliveredIn } = request
+    // The body of a stalled request arrives as a piece of its packet, which no step has sent. So does
+    // the head of a request whose body is late.
+    const { isSplit, hitBy, deliveredIn, bodyHeldFor } = request
     const isStalled = isSplit && hitBy?.type === 'disconnect' && hitBy.how === 'silence'
-    const body = isStalled ? graph.byEvent.get(deliveredIn ?? -1) : undefined
-    if (body !== undefined && !hasOwnRow(body)) covered.add(body)
+    const piece = isStalled || bodyHeldFor ? graph.byEvent.get(deliveredIn ?? -1) : undefined
+    if (piece !== undefined && !hasOwnRow(piece)) covered.add(piece)
   }
 }
 

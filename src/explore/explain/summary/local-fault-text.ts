@@ -17,6 +17,8 @@ export function describeLocalFault({ action, phase }: CallFault, call: Call): st
     return action.error === 'short-write'
       ? `${from}: the disk fills during ${operation}`
       : `${from}: the disk returns ${action.error} for ${operation}`
+  if (action.type === 'hold' && action.bodyOnly)
+    return `${from}: the body of ${operation} arrives ${time} after its headers`
   return phase === 'reply'
     ? `${from}: ${operation} is done, but its result arrives ${time} late`
     : `${from}: ${operation} is slow, and takes ${time} longer`

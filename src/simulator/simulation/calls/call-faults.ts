@@ -129,6 +129,7 @@ export class CallFaults implements CallListener {
   private actOnMessage(action: MessageAction, fault: CallFault, call: Call): boolean {
     if (call.protocol === 'file') return false
     if (action.type === 'disk-error') return this.failDiskCall(action.error, fault, call)
+    if (action.type === 'hold' && action.bodyOnly) return this.holdBody(action.by, fault, call)
     if (isLocal(call)) return holdLocalCall(action, fault, call)
     switch (action.type) {
       case 'drop':
@@ -143,6 +144,18 @@ export class CallFaults implements CallListener {
       default:
         return assertNever(action)
     }
+  }
+
+  private holdBody(by: Micros, fault: CallFault, call: Call): boolean {
+    const { request } = call
+    if (!call.hasBody) return false
+    request.bodyHeldFor = (request.bodyHeldFor ?? 0) + by
+    request.hitBy = fault
+    if (isLocal(call)) return true
+    // The packet itself is on time.
+    this.delayMessage(fault, call, 0)
+    this.cluster.delays.heldBodies.push(request)
+    return true
   }
 
   /** A blocking call fails within this step, so the fault counts as begun at once. */

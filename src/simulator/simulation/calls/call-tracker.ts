@@ -40,7 +40,10 @@ type Route = Pick<Call, 'from' | 'to' | 'connection'>
 
 type Description = Pick<Call, 'name' | 'protocol' | 'expectsReply'> &
   Partial<
-    Pick<Call, 'variant' | 'isHandshake' | 'subject' | 'isBlocking' | 'extent' | 'streamRequest'>
+    Pick<
+      Call,
+      'variant' | 'isHandshake' | 'subject' | 'isBlocking' | 'extent' | 'streamRequest' | 'hasBody'
+    >
   >
 
 interface Socket {
@@ -291,6 +294,7 @@ export class CallTracker {
       ...(description.extent && { extent: description.extent }),
       ...(description.streamRequest && { streamRequest: description.streamRequest }),
       ...(description.isBlocking && { isBlocking: true }),
+      ...(description.hasBody && { hasBody: true }),
       protocol,
       connection,
       expectsReply,

@@ -161,8 +161,10 @@ export class FaultHits {
             last.end <= length ? { packet: prefix } : { packet: rest, end: last.end - length },
           )
         if (part.message !== message) continue
-        this.pieces.set(part, isWhole(part) ? prefix : rest)
         part.isSplit = !isWhole(part) && part.packetOffset < length
+        // A request with a late body is delivered with its head, as if it had been written in two parts.
+        const isDelivered = isWhole(part) || (part.isSplit && part.bodyHeldFor !== undefined)
+        this.pieces.set(part, isDelivered ? prefix : rest)
       }
       transit.parts = transit.parts.filter((part) => !isWhole(part))
       this.transits.set(rest, new Map([[transit.to, transit]]))

@@ -13,7 +13,7 @@ import type { CallTracker } from './call-tracker.ts'
 
 export interface LocalOperation
   extends Pick<Call, 'name' | 'subject' | 'isBlocking'>,
-    Partial<Pick<Call, 'variant' | 'expectsReply' | 'isHandshake'>> {
+    Partial<Pick<Call, 'variant' | 'expectsReply' | 'isHandshake' | 'hasBody'>> {
   /** @defaultValue 'local' */
   readonly protocol?: 'local' | 'timer'
 }
@@ -36,6 +36,11 @@ export class LocalTransfer {
   /** What faults add to its usual time, in µs. */
   get delay(): Micros {
     return this.part.heldFor ?? 0
+  }
+
+  /** How long after its headers faults let the body of a request arrive, in µs. */
+  get bodyDelay(): Micros {
+    return this.part.bodyHeldFor ?? 0
   }
 
   /** Notes that the call has reached a point at which this error can occur. */

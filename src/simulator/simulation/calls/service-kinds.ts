@@ -13,7 +13,7 @@ import type { DatabaseFaultKind } from '../../node/runtime-fault-kinds.ts'
 import { type DiskError, diskErrors } from '../../storage/disk.ts'
 import { countTornBytes, type TearPoint, tearPoints } from '../../storage/torn-write.ts'
 import type { Call } from '../../trace/calls/call.ts'
-import { headEnd } from '../../trace/wire/http.ts'
+import { measureHead } from '../../trace/wire/http.ts'
 import { readFrame } from '../../trace/wire/http2.ts'
 
 /** A way to fail a call, before it is fitted to what a scenario allows. */
@@ -356,9 +356,6 @@ export function findBodyStart(call: Call, phase: CallPhase): number | null {
   const { protocol, [phase]: part } = call
   if (part === null || !(protocol === 'http' || (protocol === 'http2' && phase === 'reply')))
     return null
-  const start =
-    protocol === 'http'
-      ? part.bytes.indexOf(headEnd) + headEnd.length
-      : readFrame(part.bytes)!.length
+  const start = protocol === 'http' ? measureHead(part.bytes) : readFrame(part.bytes)!.length
   return start < part.bytes.length ? start : null
 }

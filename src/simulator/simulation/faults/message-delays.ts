@@ -5,6 +5,7 @@ import { UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { NodeId } from '../../node/context.ts'
 import { exposeContents } from '../../node/envelope.ts'
+import type { CallPart } from '../../trace/calls/call.ts'
 import { evaluateFilter } from '../filter.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
@@ -41,6 +42,8 @@ export class MessageDelays {
   readonly begun: ActiveDelay[] = []
   /** When the last held message is released, in µs. */
   heldUntil: Micros = 0
+  /** The requests in the packet that is being sent whose bodies a fault holds. */
+  readonly heldBodies: CallPart[] = []
   private active: ActiveDelay[] = []
   private readonly marks: Mark[] = []
   private readonly held = new Set<HeldMessage>()
@@ -170,7 +173,7 @@ export class MessageDelays {
    * Adds the delay, capped at `healAt`, the time at which all faults end. No fault may outlast it,
    * because liveness properties are measured from then.
    */
-  private capAtHeal(arrival: Micros, delay: Micros): Micros {
+  capAtHeal(arrival: Micros, delay: Micros): Micros {
     return Math.max(arrival, Math.min(arrival + delay, this.scenario.healAt ?? Infinity))
   }
 

@@ -14,6 +14,8 @@ export interface Segment {
   /** Bytes still to pass through bandwidth-limited interfaces. */
   bytesLeft: number
   hasArrived: boolean
+  /** How long after it the next segment arrives at the earliest, in µs. */
+  gap?: Micros
 }
 
 export interface SegmentPayload {

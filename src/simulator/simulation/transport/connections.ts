@@ -5,7 +5,10 @@ import { checkConnect } from '../../node/argument-checks.ts'
 import { connectionName, getPeer, isConnection } from '../../node/connection.ts'
 import type { AnyMessage, Connection, NodeId } from '../../node/context.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import { readTcpData, withTcpData } from '../../node/packet.ts'
 import { getMessageSize } from '../../node/sizes.ts'
+import type { CallPart } from '../../trace/calls/call.ts'
+import { measureHead } from '../../trace/wire/http.ts'
 import { type EventList, entryKinds } from '../loop/event-list.ts'
 import type { RunRecorder } from '../recording/run-recorder.ts'
 import { ConnectionEnd, type Segment, type SegmentPayload } from './connection-end.ts'
@@ -148,6 +151,7 @@ export class Connections {
   /** Called when a message leaves its sender. */
   send(from: number, address: number, type: MessageType, message: AnyMessage, call: number): void {
     const { to, end, segment } = this.takePending(address)
+    const request = this.transport.delays?.heldBodies.splice(0)[0]
     if (!end?.isAlive) {
       this.recorder.recordLoss(type, 'cut in flight', from, to, message)
       return
@@ -156,7 +160,24 @@ export class Connections {
     segment.payload = { type, message, call, cause, queuedAt: this.eventList.now }
     if (this.transport.traffic !== null)
       segment.bytesLeft = getMessageSize(end.instance.spec, message)
+    if (request && end.pinned === null) this.separateBody(end, segment, request)
     this.transport.transmit(end)
+  }
+
+  /** Ends a segment after the head of a request. The body may also be in later packets. */
+  private separateBody({ segments }: ConnectionEnd, segment: Segment, request: CallPart): void {
+    const payload = segment.payload!
+    const bytes = readTcpData(payload.message)
+    const start = request.packetOffset + measureHead(request.bytes)
+    segment.gap = request.bodyHeldFor!
+    if (start === bytes.length) return
+    const head = withTcpData(payload.message, bytes.slice(0, start))
+    const body = withTcpData(payload.message, bytes.slice(start))
+    this.recorder.hits?.onSplit(payload.message, [head, body], request.hitBy!)
+    payload.type.sent++
+    segment.payload = { ...payload, message: head }
+    const rest = { ...segment, payload: { ...payload, message: body }, bytesLeft: 0, gap: 0 }
+    segments.splice(segments.indexOf(segment) + 1, 0, rest)
   }
 
   /**

@@ -145,6 +145,12 @@ export class Transport {
       else {
         end.inFlightCount++
         if (arrival === Infinity) continue
+        if (segment.gap) {
+          end.latestArrival = this.delays!.capAtHeal(arrival, segment.gap)
+          end.heldUntil = Math.max(end.heldUntil, end.latestArrival)
+          // A retransmission does not wait twice.
+          segment.gap = 0
+        }
         this.eventList.schedule(arrival, entryKinds.segment, -1, {
           kind: 'arrival',
           end,

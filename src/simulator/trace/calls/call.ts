@@ -83,6 +83,8 @@ export interface CallPart {
   hitBy: Fault | null
   /** For a local call: the time by which faults delay it, in µs. */
   heldFor?: Micros
+  /** Like `heldFor`, for the time between the headers and the body of a request. */
+  bodyHeldFor?: Micros
   /** For a local call: the error that a fault gives it. */
   diskError?: DiskError
 }
@@ -114,6 +116,8 @@ export interface Call {
   readonly expectsReply: boolean
   /** Whether it is a part of opening a connection; in HTTP/2, a ping or a stream's successful end. */
   readonly isHandshake: boolean
+  /** Whether it is an HTTP/1 request with a body, on a connection or on the loopback interface. */
+  readonly hasBody?: boolean
   /** For a later message on a stream of HTTP/2, the request that opened the stream. */
   readonly streamRequest?: CallPart
   readonly request: CallPart

@@ -11,6 +11,8 @@ export interface CallFrame {
   readonly name: string
   readonly variant?: string
   readonly isHandshake?: boolean
+  /** Whether the frame is the head of an HTTP/1 request, and a body follows it. */
+  readonly hasBody?: boolean
 }
 
 /** Only a protocol that multiplexes its calls has streams. */

@@ -43,7 +43,15 @@ export class HttpReader implements FrameReader {
     this.bodies.client = findBody(head) ?? 0
     const isHandshake = /^upgrade:/im.test(head)
     const name = `${method} ${maskIds(path!)}`
-    return { role: 'request', length: head.length, name, variant: `${isHandshake}`, isHandshake }
+    const hasBody = this.bodies.client !== 0
+    return {
+      role: 'request',
+      length: head.length,
+      name,
+      variant: `${isHandshake}`,
+      isHandshake,
+      hasBody,
+    }
   }
 
   private readResponse(head: string): Frame | 'invalid' {

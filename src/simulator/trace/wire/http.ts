@@ -19,6 +19,11 @@ export function findStatusLine(bytes: string): string | undefined {
   return statusLine.exec(bytes)?.[1]
 }
 
+/** Returns the length of the head with which the bytes start. */
+export function measureHead(bytes: string): number {
+  return bytes.indexOf(headEnd) + headEnd.length
+}
+
 /** Returns the body that a head announces, if it does. */
 export function findBody(head: string): Body | undefined {
   if (/^transfer-encoding:.*chunked/im.test(head))
