@@ -5,10 +5,11 @@
 import { appendTo, getOrCreate } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Connection } from '../../simulator/node/context.ts'
-import type { Packet, TcpData } from '../../simulator/node/packet.ts'
+import { createDataPacket, type Packet, type TcpData } from '../../simulator/node/packet.ts'
 import type { LocalOperation } from '../../simulator/simulation/calls/local-calls.ts'
 import { namePayload } from '../../simulator/trace/calls/names.ts'
 import { StreamReader } from '../../simulator/trace/calls/stream-reader.ts'
+import { measureHead } from '../../simulator/trace/wire/http.ts'
 import { findLocalCalls, startLocalWork } from '../loop/local-work.ts'
 import type { SocketHost } from './socket-host.ts'
 
@@ -40,13 +41,22 @@ export class Loopback {
   }
 
   /** @param connection A number at the client's end, and its negation at the server's. */
-  send(packet: Packet, connection: Connection, deliver: () => void): void {
+  send(packet: Packet, connection: Connection, deliver: (packet: Packet) => void): void {
     const { owner } = this
     const isTracked = findLocalCalls(owner.host) !== null && !owner.hasExited
     const operation = isTracked ? this.describe(packet, Number(connection)) : null
-    const work = operation && startLocalWork(owner.host, operation, deliver)
+    let first = packet
+    const deliverFirst = () => deliver(first)
+    const work = operation && startLocalWork(owner.host, operation, deliverFirst)
     const wait = isTracked ? this.enqueue(listQueues(packet, connection), work?.delay ?? 0) : 0
-    owner.scheduleRequest('system', loopbackLatency + wait, work?.finish ?? deliver)
+    owner.scheduleRequest('system', loopbackLatency + wait, work?.finish ?? deliverFirst)
+    if (!work?.bodyDelay || packet.type !== 'DATA') return
+    // Only the head arrives then. The body may also be in later packets.
+    const bodyTime = loopbackLatency + this.enqueue([connection], wait + work.bodyDelay)
+    const start = measureHead(packet.bytes)
+    first = createDataPacket(packet.bytes.slice(0, start))
+    const body = packet.bytes.slice(start)
+    if (body) owner.scheduleRequest('system', bodyTime, () => deliver(createDataPacket(body)))
   }
 
   /** Returns how long a packet waits, in µs. */
@@ -61,13 +71,16 @@ export class Loopback {
   private describe(packet: Packet, end: number): LocalOperation | null {
     if (packet.type === 'UDP') return { name: `loopback ${namePayload('UDP', packet.bytes)}` }
     const variant = end > 0 ? 'client' : 'server'
-    if (packet.type === 'DATA') return { name: `loopback ${this.nameData(packet, end)}`, variant }
+    if (packet.type === 'DATA') {
+      const { name, hasBody = false } = this.nameData(packet, end)
+      return { name: `loopback ${name}`, variant, hasBody }
+    }
     const name = controlNames[packet.type]
     return name === undefined ? null : { name: `loopback ${name}`, variant, isHandshake: true }
   }
 
   /** A packet has the name of the first request, reply or message that it begins. */
-  private nameData(data: TcpData, end: number): string {
+  private nameData(data: TcpData, end: number): Pick<LocalOperation, 'name' | 'hasBody'> {
     const { reader, awaited } = getOrCreate(
       this.streams,
       Math.abs(end),
@@ -75,11 +88,12 @@ export class Loopback {
     )
     const names = reader.read(data, end > 0 ? 'client' : 'server').flatMap(({ frame }) => {
       if (frame.role === 'continuation' || frame.role === 'control') return []
-      if (frame.role === 'reply') return `reply to ${awaited.get(frame.stream)?.shift() ?? 'data'}`
+      if (frame.role === 'reply')
+        return { name: `reply to ${awaited.get(frame.stream)?.shift() ?? 'data'}` }
       if (frame.role === 'request') appendTo(awaited, frame.stream, frame.name)
-      return frame.name
+      return frame
     })
-    return names[0] ?? 'data'
+    return names[0] ?? { name: 'data' }
   }
 }
 

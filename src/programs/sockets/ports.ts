@@ -238,7 +238,7 @@ export class Ports {
       const message = type === undefined ? packet : { type, $: packet }
       activeSample?.notePacket(this.owner.host, node, connection, message)
       if (node !== id) ctx.send(connection, message)
-      else this.loopback.send(packet, connection, () => this.dispatch(packet, id, `${-connection}`))
+      else this.loopback.send(packet, connection, (it) => this.dispatch(it, id, `${-connection}`))
     }
     const close = () => {
       this.endpoints.delete(connection)
