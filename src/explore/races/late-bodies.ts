@@ -35,6 +35,10 @@ export class LateBodies {
   /** By variant and site. */
   private readonly counts = new Map<string, number>()
 
+  get isEmpty(): boolean {
+    return this.candidates.length === 0
+  }
+
   add(parent: ParentRun): void {
     const hasRaces = parent.faults.models.some(({ settings }) => settings.delaysManyCalls)
     if (!hasRaces || !parent.arrived.some(hasBody)) return

@@ -105,7 +105,7 @@ export class RaceRuns {
   private allowsRun(cost: number, budget: number): boolean {
     const { shard, ignoresBudget } = this.limits
     if (!ignoresBudget && shard !== undefined && shard.index > 1) return false
-    return this.search?.hasUntriedChanges !== false && isWithinLimits(cost, budget, this.limits)
+    return !this.search?.isFinished && isWithinLimits(cost, budget, this.limits)
   }
 
   private getSearch(): RaceSearch {

@@ -72,8 +72,13 @@ export class RaceSearch {
     this.planNewSeed()
   }
 
+  get isFinished(): boolean {
+    return this.queue.isEmpty && this.upcomingPlans.length === 0
+  }
+
+  /** A finished search may have tried only a sample of the late bodies. */
   get hasUntriedChanges(): boolean {
-    return !this.queue.isEmpty || this.upcomingPlans.length > 0
+    return !this.isFinished || !this.lateBodies.isEmpty
   }
 
   /** The plans of the next runs. The search has ended if there are none. */

@@ -40,7 +40,7 @@ export interface CallCoverage {
   readonly denseRuns?: number
   /** The passing runs that reversed, delayed or dropped calls of earlier runs. Absent if none. */
   readonly raceRuns?: number
-  /** Whether the budget ended the race runs before they had tried every change. Absent if not. */
+  /** Whether the race runs ended before they had tried every change. Absent if not. */
   readonly hasUntriedChanges?: true
 }
 
