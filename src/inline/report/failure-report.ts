@@ -38,6 +38,7 @@ import { formatReplayAdvice } from '../saved/replay-advice.ts'
 import { listUserAndPackageFrames, withDeepStacks } from '../stack-frames.ts'
 import { readVariables } from './closure-state.ts'
 import { copyFields } from './field-copies.ts'
+import { describeIdleWait, getIdleTime, idleWait } from './idle-wait.ts'
 import { describeLongerWait } from './longer-wait.ts'
 import { selectOutput } from './output-selection.ts'
 import {
@@ -79,6 +80,8 @@ interface AnnouncedFailure extends FoundFailure {
   readonly requiredAwaits: readonly string[]
   /** Whether the place of a call identifies the failure, as for an uncaught timeout. */
   readonly needsCallStacks: boolean
+  /** Whether the run ends with a wait that the report does not describe. */
+  readonly skipsIdleWait: boolean
 }
 
 /**
@@ -115,6 +118,7 @@ function withDiagnosticRuns<Result>(
     return prepareReport(() => withDeepStacks(body))
   } finally {
     stopTracking?.()
+    idleWait.since = Infinity
     Object.assign(inline, { stackTraces, exposesValues, keepsOutput, requiredAwaits })
   }
 }
@@ -150,7 +154,8 @@ function announce(
   const finding = findings.get(Object(state.failure?.error))
   // A property of fast-check fails again for each input that it tries while it shrinks.
   if (!outerProperty) publisher.announce(recorded, origin, corpus, finding?.text)
-  return { ...found, overrun, publisher, requiredAwaits, needsCallStacks }
+  const skipsIdleWait = !found.options.full && getIdleTime(state) < Infinity
+  return { ...found, overrun, publisher, requiredAwaits, needsCallStacks, skipsIdleWait }
 }
 
 /** The fields, variables and output of async nodes are not in the events of a run. */
@@ -182,7 +187,13 @@ function createError(
   const explanation = publisher.shrink(scenario, run.plan, property, {
     budget,
     isShrunk: failure.keepsPlan,
-    annotatePlan: (plan) => describeAfterRun(inline, scenario, plan),
+    annotatePlan(plan) {
+      if (failure.skipsIdleWait) {
+        simulate(scenario, { plan })
+        idleWait.since = getIdleTime(inline.latestRun.state)
+      }
+      return describeAfterRun(inline, scenario, plan)
+    },
   })
   inline.stackTraces = 'all'
   inline.exposesValues = true
@@ -206,6 +217,7 @@ function createError(
     steps: located.steps,
     introduction: [
       ...(isSuite ? [] : (state.describeFaults?.() ?? [])),
+      ...describeIdleWait(),
       ...describeLongerWait(inline, scenario, explanation, state),
       ...(explanation.overview.introduction ?? []),
     ],

@@ -37,6 +37,7 @@ import {
 } from '../stack-frames.ts'
 import { CodeDescriber, type CodeNotes, type OperationItem } from './code-describer.ts'
 import { listCapturedVariables } from './hidden-values.ts'
+import { idleWait } from './idle-wait.ts'
 import { ObjectSnapshot } from './object-snapshot.ts'
 import { type AwaitingNode, listPendingAwaits } from './pending-awaits.ts'
 import { quoteAwait } from './source-quotes.ts'
@@ -139,7 +140,9 @@ export class NodeDescriber implements EventDescriber {
 
   beginEvent(isWakeUp: boolean): void {
     const code = this.code.beginEvent()
-    this.drafts.push({ code, effects: [], localEffects: [], timerChanges: [], isWakeUp })
+    const isIdle = !this.state.isTest && (this.node?.instance.environment.now ?? 0) > idleWait.since
+    if (isIdle) this.skipDescriptions()
+    this.drafts.push({ code, effects: [], localEffects: [], timerChanges: [], isWakeUp: isWakeUp || isIdle })
     this.lastSend = null
     this.state.beginEvent()
   }
@@ -151,7 +154,7 @@ export class NodeDescriber implements EventDescriber {
   setEventCause(text: string | null, origin: CapturedStack | null): void {
     const draft = this.drafts.at(-1)
     if (draft === undefined) return
-    const source = origin && formatFrame(findUserFrame(origin))
+    const source = origin && this.isDescribing ? formatFrame(findUserFrame(origin)) : null
     if (text !== null) draft.text = text
     if (source !== null) draft.source = source
   }
@@ -299,7 +302,7 @@ export class NodeDescriber implements EventDescriber {
     return this.drafts.at(-1)?.changes ?? []
   }
 
-  /** False in a run that only supplies fields and logs. */
+  /** False in a run that only supplies fields and logs, and in an idle wait. */
   get isDescribing(): boolean {
     return this.state.isComparing
   }

@@ -13,13 +13,14 @@ import {
 } from '../../conformance/fault-profiles.ts'
 import { nameServers } from '../../conformance/suite.ts'
 import { emitDiagnostic } from '../../simulator/kernel/diagnostics.ts'
+import { pluralize } from '../../simulator/kernel/number-format.ts'
 import type { Random } from '../../simulator/kernel/random.ts'
 import { formatTime, type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
 import { uniform } from '../../simulator/network/latency.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { Parameters, RoughSettings } from '../../simulator/simulation/scenario/scenario.ts'
 import type { SimulatedResult } from '../inline-campaign.ts'
-import { thenableAdvice } from '../run/incarnation.ts'
+import { findCurrentNode, thenableAdvice } from '../run/incarnation.ts'
 import type { Sim } from '../sim-interface.ts'
 import { simulateVariants } from '../simulated.ts'
 import {
@@ -31,11 +32,13 @@ import {
   problemNames,
   toleratesCrashes,
 } from './adapter.ts'
+import { describeOpenRequests } from './hanging-requests.ts'
 import { checkKeyValueAdapter, type KeyValueAdapter } from './key-value/adapter.ts'
 import { checkKeyValue } from './key-value/key-value-suite.ts'
 import { createViolation } from './model.ts'
 import { hasOrderedLinks, scaleProfile } from './profile-settings.ts'
-import { Replicas, type RequestKind } from './replicas.ts'
+import { Replicas } from './replicas.ts'
+import { createHangViolation, type RequestKind } from './update-effects.ts'
 
 /** The settings of one variant. Times are in µs. */
 interface Variant {
@@ -187,6 +190,13 @@ export function checkConformance(
     faultParameters: [],
     isForRealCode: true,
   }
+  const reportPass = (result: SimulatedResult) => {
+    if (result.failingRuns.length === 0)
+      console.log(
+        `The library passes as '${problem}' with ${pluralize(result.seeds, 'seed')}. ${describeOpenRequests(result.tried, tolerates)}`,
+      )
+    return result
+  }
   return simulateVariants(
     {
       ...shared,
@@ -222,7 +232,7 @@ export function checkConformance(
       ...(faults.includes('none') && !tolerates.hangingRequests && { closingSeed: noFaultsSeed }),
       fixParameters: (seed) => (seed === noFaultsSeed ? { faults: 'none' } : {}),
     },
-  )
+  ).then(reportPass)
 }
 
 /**
@@ -265,7 +275,7 @@ async function runSuite(
   tolerates: Tolerance,
 ): Promise<void> {
   const { problem, nodes, profile, settledAt, pollInterval, deadline, replyDeadline } = variant
-  const replicas = new Replicas(sim, problem, adapter, nodes, variant.delayMax)
+  const replicas = new Replicas(sim, problem, adapter, nodes, variant.delayMax, tolerates)
   if (tolerates.crashes) sim.always(() => replicas.noteCrashes())
   const submitAll = async () => {
     for (const operation of sim.operations as Operation[]) {
@@ -344,5 +354,9 @@ async function runSuite(
       })
       return createStall('remove', 'No remove is acknowledged.')
     })
-  await replicas.openUpdates.requireSettled(tolerates, replyDeadline, () => sim.sleep(pollInterval))
+  const { openRequests } = replicas
+  const deadlines = { effect: replyDeadline, recovery: deadline }
+  const pause = () => sim.sleep(pollInterval)
+  await openRequests.requireSettled(running, deadlines, pause, createHangViolation)
+  findCurrentNode()!.run.tried = [openRequests.createCountLabel(running)]
 }

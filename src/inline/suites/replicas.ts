@@ -1,3 +1,4 @@
+import type { Tolerance } from '../../conformance/fault-profiles.ts'
 import { increment } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
@@ -7,9 +8,9 @@ import { shortJson } from '../../simulator/trace/short-json.ts'
 import { findCurrentNode } from '../run/incarnation.ts'
 import type { NodeHandle, Sim, SimNode } from '../sim-interface.ts'
 import type { Adapter, ProblemName } from './adapter.ts'
+import { OpenRequests } from './hanging-requests.ts'
 import { LogModel } from './log-model.ts'
 import { createViolation, type Model } from './model.ts'
-import { OpenUpdates } from './open-updates.ts'
 import {
   declareReplicas,
   isProgrammingError,
@@ -18,8 +19,7 @@ import {
   refuseSharedMemory,
 } from './replica-nodes.ts'
 import { SyncModel } from './sync-model.ts'
-
-export type RequestKind = 'submit' | 'remove' | 'read'
+import { type ReplicaRequest, type RequestKind, UpdateEffects } from './update-effects.ts'
 
 /** The characters of a read in the timeline. */
 const readLength = 200
@@ -40,7 +40,8 @@ export class Replicas {
   readonly reads = new Map<string, readonly string[]>()
   /** Why the latest request of each kind that failed did so. */
   readonly errors = new Map<RequestKind, string>()
-  readonly openUpdates = new OpenUpdates()
+  readonly openRequests: OpenRequests<ReplicaRequest>
+  private readonly effects = new UpdateEffects()
   private readonly sim: Sim
   private readonly adapter: Adapter<unknown>
   private readonly isConsensus: boolean
@@ -62,9 +63,11 @@ export class Replicas {
     adapter: Adapter<unknown>,
     nodes: readonly string[],
     delayMax: Micros,
+    tolerates: Tolerance,
   ) {
     const { program, ordered = false } = adapter
     this.sim = sim
+    this.openRequests = new OpenRequests(tolerates)
     this.adapter = adapter
     this.isConsensus = problem === 'consensus'
     this.isLog = problem === 'replicated-log'
@@ -132,7 +135,7 @@ export class Replicas {
   async read(name: string): Promise<void> {
     const epoch = this.readEpochs.get(name)
     const isProgram = this.adapter.program !== undefined
-    const noteEffects = this.openUpdates.beginRead(name)
+    const noteEffects = this.effects.beginRead(name, this.openRequests.list())
     let result: unknown
     const observe = () => {
       if (epoch !== this.readEpochs.get(name)) return
@@ -182,15 +185,14 @@ export class Replicas {
     chooseItem: (value: unknown) => Promise<string | undefined>,
   ): Promise<boolean> {
     let acknowledge: (() => void) | undefined
-    let noteSettled: (() => void) | undefined
-    const hasReturned = await this.request(name, f, async (value) => {
+    const hasReturned = await this.request(name, f, async (value, request) => {
       const item = await chooseItem(value)
       if (item === undefined) return
       const { describer, instance } = findCurrentNode()!
       describer?.addEffect(`calls ${f} with ${item}`)
       const { now } = instance.environment
       if (f === 'submit') this.origins.set(item, { node: name, at: now })
-      noteSettled = this.openUpdates.add({ node: name, f, item, calledAt: now })
+      this.effects.noteCall(request, item, now)
       const onAcknowledged = this.model[f]!(item)
       await (this.nodes.get(name) ?? this.sim).record(
         { f, value: item, ...(this.adapter.program && { at: name }) },
@@ -200,7 +202,6 @@ export class Replicas {
       )
       acknowledge = onAcknowledged
     })
-    noteSettled?.()
     if (!hasReturned || acknowledge === undefined) return false
     acknowledge()
     return true
@@ -210,23 +211,27 @@ export class Replicas {
   private async request(
     name: string,
     kind: RequestKind,
-    task: (value: unknown) => Promise<void>,
+    task: (value: unknown, request: ReplicaRequest) => Promise<void>,
   ): Promise<boolean> {
     if (!this.isUp(name)) return false
+    const request = { server: name, kind, calledAt: findCurrentNode()!.instance.environment.now }
+    this.openRequests.add(request)
     try {
-      if (this.adapter.program !== undefined) await task(name)
+      if (this.adapter.program !== undefined) await task(name, request)
       else
         await this.handles.get(name)!.run((value) => {
           const { describer } = findCurrentNode()!
           describer?.setEventCause(`${name} handles a ${kind}`, null)
           describer?.markAsWakeUp()
-          return task(value)
+          return task(value, request)
         })
       return true
     } catch (error) {
       if (isProgrammingError(error)) findCurrentNode()!.fail(error)
       this.errors.set(kind, `on ${name}: ${error}`)
       return false
+    } finally {
+      this.openRequests.delete(request)
     }
   }
 

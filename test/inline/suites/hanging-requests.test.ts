@@ -1,13 +1,23 @@
 import { percent, seconds } from 'lightcone'
+import { program } from 'lightcone/host'
 import { checkConformance } from 'lightcone/inline'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { findEffect } from '../../../src/inline/suites/key-value/hanging-writes.ts'
-import { OpenUpdates } from '../../../src/inline/suites/open-updates.ts'
+import { UpdateEffects } from '../../../src/inline/suites/update-effects.ts'
 import { createLoggedStore, selectRun } from './key-value/membership/stores.ts'
 
 const fails = /'requests settle' is violated/
 const never = () => new Promise(() => {})
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
+const strict = { tolerates: { hangingRequests: false } }
+
+async function readSummary(check: () => Promise<unknown>): Promise<string> {
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {})
+  onTestFinished(() => log.mockRestore())
+  await check()
+  return log.mock.lastCall![0]
+}
+
 const calm = { corpus: false, seed: 1, servers: [3], swarm: { faults: ['none'], outage: [1] } }
 
 /** A list on `server`. `finish` runs after each update of the kind `slow`. */
@@ -57,13 +67,30 @@ describe.each(['sync', 'replicated-log', 'consensus'])('in %s', { tags: 'slow' }
 
   it('it may reject', () => check(createList(problem, () => Promise.reject(new Error('unknown')))))
 
-  it('a replica may ignore it', () => {
+  it('a replica may ignore it, unless hangingRequests is false, and a pass counts those', async () => {
     const { submit, ...rest } = createList(problem, () => {})
-    const ignores = (node, item) => node.name === 'n2' && item.startsWith('item')
-    return check({
+    const ignored = new Set()
+    const ignores = (node, item) => node.name === 'n2' && item.startsWith('item') && ignored.add(item)
+    const adapter = {
       ...rest,
       submit: (node, item) => (ignores(node, item) ? never() : submit(node, item)),
-    })
+    }
+    expect(await readSummary(() => check(adapter))).toContain(
+      ` ${ignored.size} requests to healthy servers stayed open`,
+    )
+    await check(adapter, { ...strict, fails: /'requests settle'.*The submit of item\d+ is called on n2/s })
+  })
+
+  it('with hangingRequests: false, a read must settle even after faults', async () => {
+    const list = createList(problem, () => {})
+    const options = { ...strict, swarm: { faults: ['pauses'], outage: [1] } }
+    const read = async (node) => {
+      const items = await node.call('server', {}, Infinity)
+      return problem === 'consensus' ? items[0] : items
+    }
+    const dropFirst = (node) => (node.load('read') ? read(node) : never(node.save('read', true)))
+    await check({ ...list, read: dropFirst }, { ...options, fails: /'requests settle'.*A read is/s })
+    expect(await readSummary(() => check({ ...list, read }, options))).toContain('No request to')
   })
 
   it.each([
@@ -85,10 +112,10 @@ it.each([
   ['an earlier read lacks it', ['read', 'remove'], undefined],
   ['another removal may have had that effect', ['remove', 'remove', 'read'], undefined],
 ])('when a removal is seen if %s', (_, order, seenAt) => {
-  const updates = new OpenUpdates()
-  const removals = order.map(() => ({ node: 'n1', f: 'remove', item: 'a', calledAt: 0 }))
+  const effects = new UpdateEffects()
+  const removals = order.map(() => ({ server: 'n1', kind: 'remove', calledAt: 0 }))
   const ends = order.map((step, index) =>
-    step === 'read' ? updates.beginRead('n1') : updates.add(removals[index]),
+    step === 'read' ? effects.beginRead('n1', removals) : effects.noteCall(removals[index], 'a', 0),
   )
   ends[order.indexOf('read')]([], 5)
   expect(removals[order.indexOf('remove')].seenAt).toBe(seenAt)
@@ -134,12 +161,27 @@ describe('in key-value', { tags: 'slow' }, () => {
     await check(slow, { fails })
   })
 
-  it('a follower may ignore it', () => {
+  it('a follower may ignore it, unless hangingRequests is false, and a pass counts those', async () => {
     const { put, ...rest } = createStore(() => {})
-    return check({
+    const adapter = {
       ...rest,
-      put: (node, ...args) => (node.name === 'n2' ? never() : put(node, ...args)),
-    })
+      put: (node, key, value) => (node.name === 'n2' ? never() : put(node, key, value)),
+    }
+    expect(await readSummary(() => check(adapter))).toMatch(/^\d+ requests to healthy servers/m)
+    await check(adapter, { ...strict, fails: /'requests settle' is violated.\nn2 never answers a put/ })
+  })
+
+  it('with hangingRequests: false, any request may take until the deadline', async () => {
+    const slow = createStore(() => sleep(60_000), 'get')
+    await check(slow, { ...strict, deadline: seconds(61) })
+    await check(slow, { ...strict, fails })
+  })
+
+  it('with hangingRequests: false, a change of membership must settle', () => {
+    const isFirstCall = (log) => log.filter(({ type }) => type === 'call').length === 1
+    const { adapter } = createLoggedStore((_call, log) => !isFirstCall(log) || never())
+    const fails = /'requests settle' is violated.\nn\d never answers addServer of n4/
+    return check(adapter, { ...selectRun('join-and-leave'), ...strict, fails })
   })
 
   it('it is found although some reads hang too', () => {
@@ -159,6 +201,45 @@ describe('in key-value', { tags: 'slow' }, () => {
   ])('it may hang if %s', (_, options) => {
     const { addServer, removeServer } = createLoggedStore().adapter
     return check({ ...createStore(never), addServer, removeServer }, options)
+  })
+})
+
+describe('with hangingRequests: false, a program', { tags: 'slow' }, () => {
+  const request = (host, path) => fetch(`http://${host}/${path}`).then((reply) => reply.json())
+  const createProgram = (env) => program('./central-server.mjs', { env })
+  const createLog = (env) => ({
+    server: createProgram({}),
+    program: () => createProgram(env),
+    submit: (host, item) => request(host, `put/${item}/1`),
+    read: (host) => request(host, 'keys'),
+  })
+  const options = (faults, tolerates = {}) => ({
+    ...calm,
+    swarm: { faults: [faults], outage: [1] },
+    tolerates: { ...strict.tolerates, ...tolerates },
+  })
+
+  it('must answer each request to a log', async () => {
+    await checkConformance('replicated-log', createLog({ DROPS: '1' }), { ...options('pauses'), fails })
+    await checkConformance('replicated-log', createLog({}), options('pauses'))
+  })
+
+  it('must answer each request to a store', async () => {
+    const createStore = (env) => ({
+      server: createProgram({}),
+      program: () => createProgram(env),
+      put: (host, key, value) => request(host, `put/${key}/${value}`),
+      get: (host, key) => request(host, `get/${key}`),
+    })
+    await checkConformance('key-value', createStore({ DROPS: '1' }), { ...options('paused-leader'), fails })
+    await checkConformance('key-value', createStore({}), options('paused-leader'))
+  })
+
+  it('need not answer the requests that it had when it stopped', async () => {
+    // Like a client on UDP, this one does not notice that a server has gone.
+    const log = createLog({})
+    const read = (host) => log.read(host).catch(never)
+    await checkConformance('replicated-log', { ...log, read }, options('minority-down'))
   })
 })
 

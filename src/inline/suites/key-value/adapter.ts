@@ -45,6 +45,11 @@ export interface KeyValueAdapter<Server = string> extends Pick<Adapter<Server>, 
    */
   readonly removeServer?: (server: Server, name: string, members: readonly string[]) => unknown
   /**
+   * Returns the names of the members according to `server`, in any order, including itself and those
+   * that are down. After the faults, that must become the operator's list. Throws if the server refuses.
+   */
+  readonly members?: (server: Server) => Iterable<string> | PromiseLike<Iterable<string>>
+  /**
    * Runs on a client before the first write and the first fault, for example to announce the
    * members. It is called again if it throws.
    */
@@ -72,6 +77,7 @@ const checkFields = is.options<KeyValueAdapter<unknown>>(
     delete: is.callback(),
     addServer: is.callback(),
     removeServer: is.callback(),
+    members: is.callback(),
     setup: is.callback(),
     consistency: is.oneOf(['linearizable', 'read-after-write', 'eventual']),
   },

@@ -5,6 +5,7 @@ import { shortJson } from '../../../simulator/trace/short-json.ts'
 import { runAsOperation } from '../../run/async-sources.ts'
 import { findCurrentNode, type Incarnation, wakeUpTimer } from '../../run/incarnation.ts'
 import type { NodeHandle, Sim } from '../../sim-interface.ts'
+import { type OpenRequest, OpenRequests } from '../hanging-requests.ts'
 import { declareReplicas, isProgrammingError, refuseSharedMemory } from '../replica-nodes.ts'
 import { formatChangeCall } from './membership/change-text.ts'
 import { type Change, type ChangeCall, Members } from './membership/members.ts'
@@ -19,6 +20,20 @@ const falseResult = 'the result false'
 /** What the calls for requests and for changes have in common. */
 type Call = Pick<Request, 'server' | 'operation' | 'error' | 'reply'>
 
+/** One call of the adapter's `members`. */
+export interface MembersCall extends Call {
+  /** Its result, sorted. */
+  names?: readonly string[]
+}
+
+export interface OpenCall extends OpenRequest {
+  readonly operation: number
+  /** For example: a get of k1. */
+  readonly subject: string
+  /** For a write: the read that has shown its effect. */
+  read?: Request
+}
+
 /** Waits until the condition holds, for at most `limit` µs. */
 export type Wait = (condition: () => boolean, limit: Micros) => Promise<void>
 
@@ -32,6 +47,8 @@ export class Client {
   readonly members: Members
   readonly requests: Request[] = []
   readonly requestsByKey = new Map<string, Request[]>()
+  readonly membersCalls: MembersCall[] = []
+  readonly openCalls: OpenRequests<OpenCall>
   /** Called when a request has returned. */
   onReturn: (request: Request) => void = () => {}
   private readonly settings: RunSettings
@@ -50,6 +67,7 @@ export class Client {
     const { adapter, nodes, spares, delayMax } = settings
     this.settings = settings
     this.members = new Members(nodes)
+    this.openCalls = new OpenRequests(settings.tolerates)
     const getProgram = (self: string, known: readonly string[]) =>
       adapter.program?.({ nodes: known, self })
     const replicas = declareReplicas(sim, 'key-value', adapter, nodes, delayMax, getProgram, spares)
@@ -118,6 +136,38 @@ export class Client {
     const operation = this.node.instance.ctx.invoke({ f: method, key: name, at: server })
     const call = { server, operation, invokedAt: this.now, isConclusive }
     return { call, outcome: this.executeChange(change, call) }
+  }
+
+  /** Calls the adapter's `members`, and adds the call to `membersCalls`. */
+  async requestMembers(server: string): Promise<void> {
+    const { ctx } = this.node.instance
+    const text = `members(${server})`
+    const call: MembersCall = { server, operation: ctx.invoke({ f: 'members', at: server }) }
+    this.membersCalls.push(call)
+    const [outcome] = await this.startOperation(
+      call,
+      'a request for the members',
+      async (target) => {
+        const result: unknown = await this.settings.adapter.members!(target)
+        // The server may change its own list later.
+        return Symbol.iterator in Object(result) && typeof result !== 'string'
+          ? [...(result as unknown[])]
+          : result
+      },
+    )
+    if (this.isClosed) return
+    if (outcome.status === 'rejected') {
+      call.error = describeError(outcome.reason)
+      this.rejectProgrammingError(text, outcome.reason, call)
+    } else if (
+      Array.isArray(outcome.value) &&
+      outcome.value.every((it) => typeof it === 'string')
+    ) {
+      call.names = outcome.value.toSorted()
+      ctx.complete(call.operation, call.names)
+    } else throw this.refuseResult(text, 'return a list of names, or to throw', outcome.value, call)
+    this.noteError(call)
+    this.recheck()
   }
 
   /** The condition is evaluated when a request ends, and at `notify`. */
@@ -235,7 +285,12 @@ export class Client {
       })
     }
     this.node.describer?.addOperationNote({ index: operation, type: 'start' })
-    return Promise.allSettled([runAsOperation(operation, start)])
+    const open = { server, operation, subject }
+    this.openCalls.add(open)
+    const result = runAsOperation(operation, start)
+    const close = () => this.openCalls.delete(open)
+    result.then(close, close)
+    return Promise.allSettled([result])
   }
 
   private noteError({ operation, error }: Call): void {

@@ -1,20 +1,14 @@
-// Finds a write that has taken effect at the server that received it, and does not settle.
+// Finds the open writes that have taken effect at the server that received them.
 
 import type { Micros } from '../../../simulator/kernel/time.ts'
-import { formatHangAdvice, settlingProperty } from '../hanging-requests.ts'
 import type { Client } from './client.ts'
-import type { Finding } from './consistency.ts'
 import { hasEnded, isAcknowledged, precedes, type Request } from './request.ts'
 
 /** A store whose writes hang may leave some reads open too. */
 const readAttemptsMax = 4
 
-/** Reads the key of each open write at its server, and then waits for those that have taken effect. */
-export async function findHangingWrite(
-  client: Client,
-  timeout: Micros,
-  deadline: Micros,
-): Promise<Finding | null> {
+/** Reads the key of each open write at its server, and notes the read that shows its effect. */
+export async function probeOpenWrites(client: Client, timeout: Micros): Promise<void> {
   const writes = client.requests.filter((request) => request.kind !== 'get' && !hasEnded(request))
   const findRead = (write: Request) => findEffect(write, client.requestsByKey.get(write.key)!)
   let unread = writes
@@ -24,19 +18,11 @@ export async function findHangingWrite(
     await client.waitUntil(() => reads.every(hasEnded), timeout)
     unread = unread.filter((_, index) => reads[index]!.returned === undefined)
   }
-  for (const write of writes) {
-    const read = findRead(write)
-    if (read === undefined) continue
-    await client.waitUntil(() => hasEnded(write), read.returned!.at + deadline - client.now)
-    if (hasEnded(write)) continue
-    return {
-      property: settlingProperty,
-      summary: `A write of "${write.key}" has taken effect at ${write.server}, but does not settle`,
-      requests: [write, read],
-      advice: formatHangAdvice(deadline),
-    }
+  for (const call of client.openCalls.list()) {
+    const write = writes.find(({ operation }) => operation === call.operation)
+    const read = write && findRead(write)
+    if (read) Object.assign(call, { read, seenAt: read.returned!.at })
   }
-  return null
 }
 
 /** Returns the first read at the server of a write whose result only that write explains. */

@@ -26,7 +26,7 @@ import { ShortDeadline } from '../short-deadline.ts'
 import type { KeyValueAdapter } from './adapter.ts'
 import { isEpisode, isRoughEpisode, listEpisodes } from './episodes.ts'
 import { explainSkippedChanges } from './membership/change-text.ts'
-import { describePass, listPassWarnings } from './pass-report.ts'
+import { describePass, listPassErrors, listPassWarnings } from './pass-report.ts'
 import { planRoughRuns } from './rough-turns.ts'
 import { adapterCheck, drawSteps, selectSettings } from './run-variants.ts'
 import type { RunSettings } from './settings.ts'
@@ -82,6 +82,7 @@ export function checkKeyValue(
   const shortDeadline = new ShortDeadline(deadline, timeout)
   const reportPass = (result: SimulatedResult) => {
     if (result.failingRuns.length > 0) return result
+    reportDiagnostics(shared, listPassErrors(result.tried, suite))
     console.log(describePass(result, result.tried, suite, allowed, result.roughRuns))
     if (result.length > 1) reportDiagnostics(shared, listPassWarnings(result, result.tried, suite))
     return result

@@ -8,10 +8,12 @@ import type { Interruptions } from './interruptions.ts'
 import { type ChangeMethod, isComplete } from './membership/members.ts'
 import type { RunSettings, Suite } from './settings.ts'
 import type { RequestKind } from './steps.ts'
+import type { StoreChecks } from './store-checks.ts'
 
 interface EndedRun {
   readonly client: Client
   readonly cluster: Cluster
+  readonly checks: StoreChecks
   readonly interruptions: Interruptions
   readonly settings: RunSettings
 }
@@ -62,6 +64,8 @@ function hasLostMessage(run: EndedRun): boolean {
 const hasCompleted = (wanted: ChangeMethod) => (run: EndedRun) =>
   run.client.members.changes.some((change) => change.method === wanted && isComplete(change))
 
+const membersKind = 'lists of members'
+
 const kinds: Readonly<Record<string, Kind>> = {
   crashes: { option: 'crashes', hasHappened: (run) => listRestarts(run).length > 0 },
   'crashes of a majority': { option: 'majorityCrashes', hasHappened: hasRestartedMajority },
@@ -93,6 +97,7 @@ const kinds: Readonly<Record<string, Kind>> = {
   'clock jumps': { hasHappened: hasFault(/clockJump$/) },
   cas: { hasHappened: hasReturned('cas') },
   deletions: { hasHappened: hasReturned('delete') },
+  [membersKind]: { hasHappened: ({ client }) => client.membersCalls.some(({ names }) => names) },
 }
 
 /** These are named only if the adapter can change the members. */
@@ -109,6 +114,8 @@ const neverChanged = ['fewer members than at the start', 'requests to removed se
 
 const peerMessagesLabel = 'messages between servers'
 
+const skippedMembersLabel = 'members that were not compared'
+
 const changeLabels = { completed: 'completed change', open: 'open change' } as const
 
 /**
@@ -119,6 +126,8 @@ export function listTried(run: EndedRun): string[] {
   const { seed } = run.cluster.control.plan
   return [
     run.settings.faults,
+    run.client.openCalls.createCountLabel(run.checks.listServing()),
+    ...(run.checks.hasSkippedMembers ? [skippedMembersLabel] : []),
     ...(run.client.traffic.hasPeerMessages ? [peerMessagesLabel] : []),
     ...Object.entries({ ...kinds, ...changeKinds })
       .filter(([, { hasHappened }]) => hasHappened(run))
@@ -132,6 +141,12 @@ export function listTried(run: EndedRun): string[] {
 
 export function hasHadPeerMessages(tried: ReadonlySet<string>): boolean {
   return tried.has(peerMessagesLabel)
+}
+
+/** Returns of how many healthy servers the runs have compared the members. */
+export function getMembersCoverage(tried: ReadonlySet<string>): 'none' | 'some' | 'all' {
+  if (!tried.has(toLabel(membersKind))) return 'none'
+  return tried.has(skippedMembersLabel) ? 'some' : 'all'
 }
 
 /** Counts the changes of all runs, each once, however many calls it took. */

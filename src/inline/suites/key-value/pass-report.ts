@@ -6,7 +6,8 @@ import type { Diagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../../simulator/kernel/time.ts'
 import type { Run } from '../../../simulator/simulation/simulation.ts'
-import { countChanges, hasHadPeerMessages, listOmissions } from './omissions.ts'
+import { describeOpenRequests } from '../hanging-requests.ts'
+import { countChanges, getMembersCoverage, hasHadPeerMessages, listOmissions } from './omissions.ts'
 import type { Suite } from './settings.ts'
 
 /** The labels under which a run counts what it has seen. */
@@ -46,10 +47,14 @@ export function describePass(
   )
   return [
     `${runs.length > 1 ? 'The store' : 'A single run'} passes as '${consistency}': ${pluralize(runs.length, 'seed')} with ${joinPhrases(listDrawn('servers').sort())} servers, ${pluralize(answered, 'successful request')}${roughRunCount > 0 ? `, and ${pluralize(roughRunCount, 'rough run')}` : ''}.`,
+    describeOpenRequests(tried, suite.tolerates),
     ...describeChangeCount(tried),
     `Not tried: ${joinPhrases(listOmissions(tried, suite))}.`,
     ...(runs.some((run) => hasNote(run, runNotes.skippedServers))
       ? ['Not compared: the copies of the servers that answered no read of a key.']
+      : []),
+    ...(getMembersCoverage(tried) === 'some'
+      ? ['Not compared: the members at servers that reported none, or after an unfinished change.']
       : []),
     ...(undrawn.length > 0 ? [`No run was spent on: ${undrawn.join(', ')}.`] : []),
   ].join('\n')
@@ -61,6 +66,14 @@ function describeChangeCount(tried: ReadonlySet<string>): string[] {
   return [
     `Changes of membership: ${completed} completed${open > 0 ? `, and ${open} never did` : ''}.`,
   ]
+}
+
+/** Lists what leaves the test undecided. */
+export function listPassErrors(tried: ReadonlySet<string>, { adapter }: Suite): Diagnostic[] {
+  if (adapter.members === undefined || getMembersCoverage(tried) !== 'none') return []
+  const message =
+    "no server ever reported its members, so none were checked. Check that the adapter's members returns, and that changes of membership complete."
+  return [{ code: 'not-exercised', case: 'idle-input', subject: 'members', message }]
 }
 
 /** Lists the signs that the faults have missed the store. */

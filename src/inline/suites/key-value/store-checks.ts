@@ -1,14 +1,15 @@
 import { findMissedPortNote } from '../../../programs/sockets/port-owners.ts'
 import { citeOperations } from '../../../simulator/checkers/history.ts'
 import { formatTime, type Micros, ms } from '../../../simulator/kernel/time.ts'
-import { mustRequestsSettle } from '../hanging-requests.ts'
+import { markIdleWait } from '../../report/idle-wait.ts'
+import { settlingProperty } from '../hanging-requests.ts'
 import { createViolation } from '../model.ts'
 import { isProgrammingError } from '../replica-nodes.ts'
-import { type Client, describeError } from './client.ts'
+import { type Client, describeError, type OpenCall } from './client.ts'
 import type { Cluster } from './cluster.ts'
 import { checkConvergence, checkSafety, type Finding } from './consistency.ts'
 import { describeFinding, describeRequests } from './finding-text.ts'
-import { findHangingWrite } from './hanging-writes.ts'
+import { findWrongMembers } from './membership/member-lists.ts'
 import { type Poll, poll } from './polling.ts'
 import { hasEnded, isAcknowledged, isOpenWrite, precedes, type Request } from './request.ts'
 import type { RunSettings } from './settings.ts'
@@ -33,6 +34,8 @@ export class StoreChecks {
   startUpTime: Micros = 0
   /** Whether a server has been left out of a comparison, because it answered no read. */
   hasSkippedServers = false
+  /** Whether the members of some server have not been compared with the operator's list. */
+  hasSkippedMembers = false
   private readonly client: Client
   private readonly cluster: Cluster
   private readonly settings: RunSettings
@@ -119,6 +122,7 @@ export class StoreChecks {
     if (settings.adapter.delete) await this.requireDeletion()
     await client.waitUntil(() => client.requests.every(hasEnded), settings.timeout)
     for (const key of client.requestsByKey.keys()) this.requireSafety(key)
+    await this.requireAgreedMembers()
   }
 
   /** Each attempt has a key of its own, since a store may refuse to delete a missing one. */
@@ -179,12 +183,50 @@ export class StoreChecks {
     await client.waitUntil(() => reads.every(hasEnded), timeout)
   }
 
-  /** Without faults, no write hangs that has taken effect. Starting a new server is a fault. */
-  async requireSettledWrites(): Promise<void> {
-    const { client, settings } = this
-    const applies = () => mustRequestsSettle(settings.tolerates)
-    const finding = applies() && (await findHangingWrite(client, settings.timeout, this.deadline))
-    if (finding && applies()) throw this.createError(finding)
+  /** Once the faults have ended: no call hangs that must settle. */
+  async requireSettledRequests(): Promise<void> {
+    const { client, deadline } = this
+    const deadlines = { effect: deadline, recovery: deadline }
+    const createError = ({ server, operation, subject, read }: OpenCall, advice: string) => {
+      const request = client.requests.filter((other) => other.operation === operation)
+      const summary = read
+        ? `A write of "${read.key}" has taken effect at ${server}, but does not settle`
+        : `${server} never answers ${subject}`
+      const requests = read ? [...request, read] : request
+      return this.createError({ property: settlingProperty, summary, requests, advice }, operation)
+    }
+    await client.openCalls.requireSettled(this.listServing(), deadlines, client.waitUntil, createError)
+  }
+
+  /** Once the faults have ended: each healthy member that answers comes to report the operator's list. */
+  async requireAgreedMembers(): Promise<void> {
+    const { client, deadline } = this
+    const { adapter, timeout, isAdapterCheck } = this.settings
+    if (adapter.members === undefined) return
+    const servers = this.listServing()
+    const options = { servers, timeout, grace: graceTimeouts * timeout, deadline }
+    const startedAt = client.now
+    const wrong = client.members.areCertain() && (await findWrongMembers(client, options))
+    const hasAnswered = (name: string) =>
+      client.membersCalls.some(({ server, names }) => server === name && names)
+    this.hasSkippedMembers = wrong === false || !servers.every(hasAnswered)
+    if (!wrong) return
+    const { call, summary } = wrong
+    if (isAdapterCheck)
+      throw client.refuse([
+        `${summary}, before any fault or change.`,
+        "Check that the adapter's members returns the host names of all members, including the server's own.",
+      ])
+    const advice = `That is after ${formatTime(deadline)} without new faults. ${timeAdvice}`
+    const finding = { property: 'servers know the members', summary, requests: [], advice }
+    throw markIdleWait(this.createError(finding, call.operation), startedAt, client.now)
+  }
+
+  /** Lists the servers that have to answer once the faults have ended. */
+  listServing(): string[] {
+    return this.mayStall()
+      ? []
+      : this.cluster.listHealthy().filter((name) => this.client.isUp(name))
   }
 
   /**
@@ -326,9 +368,11 @@ export class StoreChecks {
     ])
   }
 
-  private createError(finding: Finding): Error {
+  /** @param operation A further call for the timeline to show. */
+  private createError(finding: Finding, operation?: number): Error {
     const details = describeFinding(finding, this.cluster.listFaults(), this.client.members.changes)
-    const operations = finding.requests.map(({ operation }) => operation)
+    const operations = finding.requests.map((request) => request.operation)
+    if (operation !== undefined && !operations.includes(operation)) operations.push(operation)
     const error = createViolation(finding.property, details, describeRequests(finding))
     return citeOperations(error, operations)
   }

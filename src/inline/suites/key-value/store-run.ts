@@ -5,6 +5,7 @@ import type { Sim } from '../../sim-interface.ts'
 import { Client, type Wait } from './client.ts'
 import { Cluster } from './cluster.ts'
 import { describeCourse } from './finding-text.ts'
+import { probeOpenWrites } from './hanging-writes.ts'
 import { Interruptions } from './interruptions.ts'
 import { KeySweeps } from './membership/key-sweeps.ts'
 import { Operator } from './membership/operator.ts'
@@ -82,9 +83,13 @@ export class StoreRun {
     await cluster.endFaults()
     await client.sleep(Math.max(timeout / 2, (faultPeriod?.end ?? 0) - client.now))
     await checks.requireRecovery()
-    await checks.requireSettledWrites()
+    if (client.openCalls.areEffectsBinding()) await probeOpenWrites(client, timeout)
+    await checks.requireSettledRequests()
     if (settings.isRough) await checks.requireWritableKeys()
-    client.node.run.tried = listTried({ client, cluster, interruptions, settings })
+    await checks.requireAgreedMembers()
+    // Those two checks have made further requests.
+    await checks.requireSettledRequests()
+    client.node.run.tried = listTried({ client, cluster, checks, interruptions, settings })
     if (checks.hasSkippedServers) this.note(runNotes.skippedServers)
     if (checks.startUpTime > 0)
       this.note(

@@ -130,10 +130,10 @@ describe('a pass', () => {
         ...only(episode),
         tolerates: { ...tolerates, powerLoss: false },
       })
-      return describePass(runs, runs.tried, suite, ['contention', 'restarts']).split('\n').slice(1)
+      return describePass(runs, runs.tried, suite, ['contention', 'restarts']).split('\n').slice(2)
     }
     expect(await describeRuns('contention')).toEqual([
-      'Not tried: crashes, crashes of a majority, power loss, servers that stay down (tolerates.permanent), partitions, lost messages, duplicate messages, late messages, pauses (tolerates.pauses), clock drift, clock jumps, deletions, other cluster sizes (servers) and membership changes.',
+      'Not tried: crashes, crashes of a majority, power loss, servers that stay down (tolerates.permanent), partitions, lost messages, duplicate messages, late messages, pauses (tolerates.pauses), clock drift, clock jumps, deletions, lists of members, other cluster sizes (servers) and membership changes.',
       'No run was spent on: restarts.',
     ])
     expect((await describeRuns('restarts'))[0]).toMatch(/^Not tried: power loss, .* cas, /)

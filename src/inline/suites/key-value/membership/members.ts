@@ -58,6 +58,11 @@ export class Members {
     return !this.changes.every(isComplete)
   }
 
+  /** Whether every change is complete, and no call is open that could still undo one. */
+  areCertain(): boolean {
+    return this.changes.every((change) => isComplete(change) && change.calls.every(hasCallEnded))
+  }
+
   /** Whether a removal has returned, which an overlapping change may have undone. */
   hasUnconfirmedRemoval(): boolean {
     return this.confirmed.some((name) => !this.serving.includes(name))

@@ -1,0 +1,50 @@
+// Compares the members that each server reports with the operator's list. Clients would notice a
+// wrong list only after further failures, when a majority is counted wrongly.
+
+import { joinPhrases } from '../../../../explore/explain/event-text.ts'
+import { equal } from '../../../../simulator/data/equal.ts'
+import type { Micros } from '../../../../simulator/kernel/time.ts'
+import type { Client, MembersCall } from '../client.ts'
+
+/** Times are in µs. */
+interface Comparison {
+  readonly servers: readonly string[]
+  readonly timeout: Micros
+  /** How long a server may give no answer before it is left out, as a follower may for ever. */
+  readonly grace: Micros
+  /** How long a server may report another list. */
+  readonly deadline: Micros
+}
+
+/**
+ * Asks each server until it reports the operator's list. Returns the last answer of a server that
+ * does not, if there is one.
+ */
+export async function findWrongMembers(
+  client: Client,
+  { servers, timeout, grace, deadline }: Comparison,
+): Promise<{ call: MembersCall; summary: string } | null> {
+  const expected = client.members.serving.toSorted()
+  const startedAt = client.now
+  const start = client.membersCalls.length
+  const findAnswer = (name: string) =>
+    client.membersCalls.slice(start).findLast(({ server, names }) => server === name && names)
+  const isRight = (name: string) => equal(findAnswer(name)?.names, expected)
+  for (;;) {
+    const waited = client.now - startedAt
+    const waiting = servers.filter((name) => !isRight(name) && (waited < grace || findAnswer(name)))
+    if (waiting.length === 0) return null
+    const call = waiting.map(findAnswer).find(Boolean)
+    if (call && waited >= deadline) {
+      const reported = call.names!.length > 0 ? joinPhrases(call.names!) : 'none'
+      const summary = `The members are ${joinPhrases(expected)}, but ${call.server} reports ${reported}`
+      return { call, summary }
+    }
+    for (const name of waiting) client.requestMembers(name)
+    const pause = Math.max(timeout, waited / 2)
+    await client.waitUntil(
+      () => waiting.every(isRight),
+      Math.min(pause, Math.max(timeout, deadline - waited)),
+    )
+  }
+}
