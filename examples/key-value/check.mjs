@@ -15,4 +15,5 @@ const adapter = {
   get: async (host, key) => (await request(host, 'get', { key })).value,
 }
 
-await checkConformance('key-value', adapter, { title: 'my store', timeout: ms(300) })
+const tolerates = { hangingRequests: false }
+await checkConformance('key-value', adapter, { title: 'my store', timeout: ms(300), tolerates })

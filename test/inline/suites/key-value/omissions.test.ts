@@ -85,6 +85,10 @@ const items: Record<string, [...Test[], Test]> = {
     [deleting, 'overwrites'],
     [single, 'overwrites'],
   ],
+  'lists of members': [
+    [{ ...single, members: () => ['n1', 'n2', 'n3'] }, 'contention'],
+    [single, 'contention'],
+  ],
   'adding a server': [
     [changing, 'join-and-leave'],
     [changing, 'contention'],
