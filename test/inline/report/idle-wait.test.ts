@@ -6,8 +6,8 @@ const store = createSingleCopyStore()
 /** Its first server counts the seconds, and its second ignores writes. */
 const adapter = {
   ...store,
-  start(node, context) {
-    const server = Object.assign(store.start(node, context), { name: node.name, uptime: 0 })
+  async start(node, context) {
+    const server = Object.assign(await store.start(node, context), { name: node.name, uptime: 0 })
     if (node.name === 'n1') setInterval(() => server.uptime++, 1_000)
     return server
   },

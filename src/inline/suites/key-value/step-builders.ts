@@ -15,6 +15,8 @@ export interface Episode {
   readonly needsFiles?: true
   /** Whether only linearizability says what its requests must return. */
   readonly needsLinearizability?: true
+  /** Whether only the adapter's `members` can show its bugs. */
+  readonly needsMemberLists?: true
   /** Set if it changes the members: the function of the adapter without which it is pointless. */
   readonly needsMethod?: ChangeMethod
   /**

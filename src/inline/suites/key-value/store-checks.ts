@@ -204,9 +204,9 @@ export class StoreChecks {
     const { adapter, timeout, isAdapterCheck } = this.settings
     if (adapter.members === undefined) return
     const servers = this.listServing()
-    const options = { servers, timeout, grace: graceTimeouts * timeout, deadline }
+    const times = { timeout, grace: graceTimeouts * timeout, deadline }
     const startedAt = client.now
-    const wrong = client.members.areCertain() && (await findWrongMembers(client, options))
+    const wrong = client.members.areCertain() && (await findWrongMembers(client, servers, times))
     const hasAnswered = (name: string) =>
       client.membersCalls.some(({ server, names }) => server === name && names)
     this.hasSkippedMembers = wrong === false || !servers.every(hasAnswered)

@@ -16,7 +16,7 @@ const createAdapter = (flaw?: string) => ({
 
 it.each([
   ['drops-early-reads', { seed: 2 }, /'requests settle' is violated.\nn\d never answers a get/],
-  ['forgets-removal', selectRun('compacted-changes'), /'servers know the members' is violated/],
+  ['forgets-removal', selectRun('restart-after-removal'), /'servers know the members' is violated/],
 ])('the bug %s fails, and its fix passes', { tags: 'slow' }, async (flaw, run, fails) => {
   const options = { ...run, tolerates: { crashes: true, hangingRequests: false } }
   expect((await check(createAdapter(flaw), { ...options, fails })).failed).toBe(1)

@@ -6,29 +6,20 @@ import { equal } from '../../../../simulator/data/equal.ts'
 import type { Micros } from '../../../../simulator/kernel/time.ts'
 import type { Client, MembersCall } from '../client.ts'
 
-/** Times are in µs. */
-interface Comparison {
-  readonly servers: readonly string[]
-  readonly timeout: Micros
-  /** How long a server may give no answer before it is left out, as a follower may for ever. */
-  readonly grace: Micros
-  /** How long a server may report another list. */
-  readonly deadline: Micros
-}
-
 /**
  * Asks each server until it reports the operator's list. Returns the last answer of a server that
- * does not, if there is one.
+ * does not within `deadline`. One that gives no answer within `grace` is left out, since a follower
+ * may refuse for ever.
  */
 export async function findWrongMembers(
   client: Client,
-  { servers, timeout, grace, deadline }: Comparison,
+  servers: readonly string[],
+  { timeout, grace, deadline }: Record<'timeout' | 'grace' | 'deadline', Micros>,
 ): Promise<{ call: MembersCall; summary: string } | null> {
   const expected = client.members.serving.toSorted()
   const startedAt = client.now
-  const start = client.membersCalls.length
   const findAnswer = (name: string) =>
-    client.membersCalls.slice(start).findLast(({ server, names }) => server === name && names)
+    client.membersCalls.findLast(({ server, names }) => server === name && names)
   const isRight = (name: string) => equal(findAnswer(name)?.names, expected)
   for (;;) {
     const waited = client.now - startedAt
@@ -41,10 +32,7 @@ export async function findWrongMembers(
       return { call, summary }
     }
     for (const name of waiting) client.requestMembers(name)
-    const pause = Math.max(timeout, waited / 2)
-    await client.waitUntil(
-      () => waiting.every(isRight),
-      Math.min(pause, Math.max(timeout, deadline - waited)),
-    )
+    const pause = Math.max(timeout, Math.min(waited / 2, deadline - waited))
+    await client.waitUntil(() => waiting.every(isRight), pause)
   }
 }

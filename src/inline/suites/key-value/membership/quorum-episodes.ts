@@ -44,6 +44,7 @@ import {
   startOn,
   unchanged,
 } from './change-scripts.ts'
+import type { ChangeMethod } from './members.ts'
 
 /** Both sides get a write, and then a read of the later one. */
 function split(): Step[] {
@@ -86,6 +87,19 @@ function deposeSecond(): Step[] {
 function compactLogs(random: Random, to: readonly Role[] = everyone): Step[] {
   // Many stores compact their logs on a timer.
   return [...update(random, to, 32), wait(1)]
+}
+
+/** The leader stays a member, and no later change repairs the list that it has stored. */
+function restartAfter(needsMethod: ChangeMethod, ...changes: BeginStep[]): Episode {
+  const steps = changes.flatMap((begin) => [begin, request(), complete])
+  return {
+    needs: ['crashes', 'majorityCrashes'],
+    needsMethod,
+    needsMemberLists: true,
+    // A snapshot from the next leader may repair it too.
+    runs: 3,
+    draw: (random, tolerates) => [...steps, ...compactLogs(random), ...restartAll(random, tolerates)],
+  }
 }
 
 /**
@@ -170,6 +184,8 @@ export const quorumEpisodes = {
       ...restartAll(random, tolerates),
     ],
   },
+  'restart-after-addition': restartAfter('addServer', start),
+  'restart-after-removal': restartAfter('removeServer', start, leave('newest')),
   // A leader that is cut off gets two changes in a row, with which it would have a majority.
   'overlapping-changes': {
     needs: ['partitions', 'overlappingChanges'],

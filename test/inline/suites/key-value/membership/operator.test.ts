@@ -102,7 +102,9 @@ function expectRules({ log, switchedOff }): void {
 
 describe.each(Object.keys(habits))('with a store that %s', { tags: 'slow' }, (habit) => {
   it.each(changingEpisodes)('%s keeps the rules', async (episode) => {
-    const run = await logRun(episode, habits[habit])
+    const members = episodes[episode].needsMemberLists ? { members: refuse } : {}
+    const options = { diagnostics: { 'not-exercised:members': 'off' } }
+    const run = await logRun(episode, habits[habit], options, members)
     expect(select(run.log, 'return', 'addServer').length).toBeGreaterThan(0)
     expectRules(run)
   })
