@@ -24,7 +24,9 @@ export function markIdleWait(error: Error, start: Micros, end: Micros): Error {
 /** For the introduction of the timeline, whose counts of repeated steps end there. */
 export function describeIdleWait(): string[] {
   if (idleWait.since === Infinity) return []
-  return [`After ${formatRoundedTime(idleWait.since)}, the suite only waits, and the timeline may leave out the servers' steps.`]
+  return [
+    `After ${formatRoundedTime(idleWait.since)}, the suite only waits, and the timeline may leave out the servers' steps.`,
+  ]
 }
 
 /** Returns `Infinity` unless the run has failed with such an error. */

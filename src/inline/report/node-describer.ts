@@ -142,7 +142,13 @@ export class NodeDescriber implements EventDescriber {
     const code = this.code.beginEvent()
     const isIdle = !this.state.isTest && (this.node?.instance.environment.now ?? 0) > idleWait.since
     if (isIdle) this.skipDescriptions()
-    this.drafts.push({ code, effects: [], localEffects: [], timerChanges: [], isWakeUp: isWakeUp || isIdle })
+    this.drafts.push({
+      code,
+      effects: [],
+      localEffects: [],
+      timerChanges: [],
+      isWakeUp: isWakeUp || isIdle,
+    })
     this.lastSend = null
     this.state.beginEvent()
   }

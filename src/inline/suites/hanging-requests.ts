@@ -87,7 +87,8 @@ export class OpenRequests<Request extends OpenRequest> {
       while (incarnations.has(request)) {
         const limit = findLimit(request)
         if (limit === null) break
-        if (environment.now >= limit.at) throw markIdleWait(createError(request, limit.advice), start, environment.now)
+        if (environment.now >= limit.at)
+          throw markIdleWait(createError(request, limit.advice), start, environment.now)
         await wait(() => !incarnations.has(request), limit.at - environment.now)
       }
   }

@@ -11,9 +11,14 @@ const adapter = {
     if (node.name === 'n1') setInterval(() => server.uptime++, 1_000)
     return server
   },
-  put: (server, ...args) => (server.name === 'n2' ? new Promise(() => {}) : store.put(server, ...args)),
+  put: (server, ...args) =>
+    server.name === 'n2' ? new Promise(() => {}) : store.put(server, ...args),
 }
-const options = { ...only('contention'), deadline: seconds(60), tolerates: { hangingRequests: false } }
+const options = {
+  ...only('contention'),
+  deadline: seconds(60),
+  tolerates: { hangingRequests: false },
+}
 
 it('a report describes only the beginning of a wait in vain', { tags: 'slow' }, async () => {
   const { message } = await fail(adapter, options)

@@ -70,7 +70,8 @@ describe.each(['sync', 'replicated-log', 'consensus'])('in %s', { tags: 'slow' }
   it('a replica may ignore it, unless hangingRequests is false, and a pass counts those', async () => {
     const { submit, ...rest } = createList(problem, () => {})
     const ignored = new Set()
-    const ignores = (node, item) => node.name === 'n2' && item.startsWith('item') && ignored.add(item)
+    const ignores = (node, item) =>
+      node.name === 'n2' && item.startsWith('item') && ignored.add(item)
     const adapter = {
       ...rest,
       submit: (node, item) => (ignores(node, item) ? never() : submit(node, item)),
@@ -78,7 +79,10 @@ describe.each(['sync', 'replicated-log', 'consensus'])('in %s', { tags: 'slow' }
     expect(await readSummary(() => check(adapter))).toContain(
       ` ${ignored.size} requests to healthy servers stayed open`,
     )
-    await check(adapter, { ...strict, fails: /'requests settle'.*The submit of item\d+ is called on n2/s })
+    await check(adapter, {
+      ...strict,
+      fails: /'requests settle'.*The submit of item\d+ is called on n2/s,
+    })
   })
 
   it('with hangingRequests: false, a read must settle even after faults', async () => {
@@ -89,7 +93,10 @@ describe.each(['sync', 'replicated-log', 'consensus'])('in %s', { tags: 'slow' }
       return problem === 'consensus' ? items[0] : items
     }
     const dropFirst = (node) => (node.load('read') ? read(node) : never(node.save('read', true)))
-    await check({ ...list, read: dropFirst }, { ...options, fails: /'requests settle'.*A read is/s })
+    await check(
+      { ...list, read: dropFirst },
+      { ...options, fails: /'requests settle'.*A read is/s },
+    )
     expect(await readSummary(() => check({ ...list, read }, options))).toContain('No request to')
   })
 
@@ -168,7 +175,10 @@ describe('in key-value', { tags: 'slow' }, () => {
       put: (node, key, value) => (node.name === 'n2' ? never() : put(node, key, value)),
     }
     expect(await readSummary(() => check(adapter))).toMatch(/^\d+ requests to healthy servers/m)
-    await check(adapter, { ...strict, fails: /'requests settle' is violated.\nn2 never answers a put/ })
+    await check(adapter, {
+      ...strict,
+      fails: /'requests settle' is violated.\nn2 never answers a put/,
+    })
   })
 
   it('with hangingRequests: false, any request may take until the deadline', async () => {
@@ -220,7 +230,10 @@ describe('with hangingRequests: false, a program', { tags: 'slow' }, () => {
   })
 
   it('must answer each request to a log', async () => {
-    await checkConformance('replicated-log', createLog({ DROPS: '1' }), { ...options('pauses'), fails })
+    await checkConformance('replicated-log', createLog({ DROPS: '1' }), {
+      ...options('pauses'),
+      fails,
+    })
     await checkConformance('replicated-log', createLog({}), options('pauses'))
   })
 
@@ -231,7 +244,10 @@ describe('with hangingRequests: false, a program', { tags: 'slow' }, () => {
       put: (host, key, value) => request(host, `put/${key}/${value}`),
       get: (host, key) => request(host, `get/${key}`),
     })
-    await checkConformance('key-value', createStore({ DROPS: '1' }), { ...options('paused-leader'), fails })
+    await checkConformance('key-value', createStore({ DROPS: '1' }), {
+      ...options('paused-leader'),
+      fails,
+    })
     await checkConformance('key-value', createStore({}), options('paused-leader'))
   })
 

@@ -304,7 +304,8 @@ export function listEpisodes({
   tolerates,
 }: Omit<Suite, 'timeout'>): EpisodeName[] {
   return (Object.keys(episodes) as EpisodeName[]).filter((name) => {
-    const { needs, needsFiles, needsLinearizability, needsMemberLists, needsMethod } = episodes[name]
+    const { needs, needsFiles, needsLinearizability, needsMemberLists, needsMethod } =
+      episodes[name]
     if (needsMethod && adapter[needsMethod] === undefined) return false
     if (needsMemberLists && adapter.members === undefined) return false
     if (needsFiles && adapter.program === undefined) return false

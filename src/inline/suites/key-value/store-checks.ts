@@ -195,7 +195,12 @@ export class StoreChecks {
       const requests = read ? [...request, read] : request
       return this.createError({ property: settlingProperty, summary, requests, advice }, operation)
     }
-    await client.openCalls.requireSettled(this.listServing(), deadlines, client.waitUntil, createError)
+    await client.openCalls.requireSettled(
+      this.listServing(),
+      deadlines,
+      client.waitUntil,
+      createError,
+    )
   }
 
   /** Once the faults have ended: each healthy member that answers comes to report the operator's list. */

@@ -21,9 +21,11 @@ export async function findWrongMembers(
   const findAnswer = (name: string) =>
     client.membersCalls.findLast(({ server, names }) => server === name && names)
   const isRight = (name: string) => equal(findAnswer(name)?.names, expected)
-  for (;;) {
+  for (let waiting = servers; ;) {
     const waited = client.now - startedAt
-    const waiting = servers.filter((name) => !isRight(name) && (waited < grace || findAnswer(name)))
+    for (const name of waiting) client.requestMembers(name)
+    await client.waitUntil(() => waiting.every(isRight), timeout)
+    waiting = waiting.filter((name) => !isRight(name) && (waited < grace || findAnswer(name)))
     if (waiting.length === 0) return null
     const call = waiting.map(findAnswer).find(Boolean)
     if (call && waited >= deadline) {
@@ -31,8 +33,6 @@ export async function findWrongMembers(
       const summary = `The members are ${joinPhrases(expected)}, but ${call.server} reports ${reported}`
       return { call, summary }
     }
-    for (const name of waiting) client.requestMembers(name)
-    const pause = Math.max(timeout, Math.min(waited / 2, deadline - waited))
-    await client.waitUntil(() => waiting.every(isRight), pause)
+    await client.sleep(Math.min(waited / 2, startedAt + deadline - client.now))
   }
 }

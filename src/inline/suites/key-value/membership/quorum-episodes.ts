@@ -98,7 +98,11 @@ function restartAfter(needsMethod: ChangeMethod, ...changes: BeginStep[]): Episo
     needsMemberLists: true,
     // A snapshot from the next leader may repair it too.
     runs: 3,
-    draw: (random, tolerates) => [...steps, ...compactLogs(random), ...restartAll(random, tolerates)],
+    draw: (random, tolerates) => [
+      ...steps,
+      ...compactLogs(random),
+      ...restartAll(random, tolerates),
+    ],
   }
 }
 

@@ -1,13 +1,14 @@
 import { seconds } from 'lightcone'
 import { program } from 'lightcone/host'
 import { describe, expect, it } from 'vitest'
-import { describePass } from '../../../../../src/inline/suites/key-value/pass-report.ts'
 import { findCurrentNode } from '../../../../../src/inline/run/incarnation.ts'
+import { describePass } from '../../../../../src/inline/suites/key-value/pass-report.ts'
 import { check, fail, only } from '../stores.ts'
 import { createLoggedStore, refuse, selectRun } from './stores.ts'
 
 const names = ['n3', 'n1', 'n2']
-const fails = /'servers know the members' is violated.\nThe members are n1, n2 and n3, but n2 reports n1 and n2\./
+const fails =
+  /'servers know the members' is violated.\nThe members are n1, n2 and n3, but n2 reports n1 and n2\./
 const never = () => new Promise(() => {})
 const getEnvironment = () => findCurrentNode()!.instance.environment
 const isAdapterCheck = () => getEnvironment().control.plan.seed === 'adapter-check'
@@ -57,7 +58,10 @@ describe('the members that a server reports', () => {
 
   it.each([
     ['is refused', () => false],
-    ['has a call that is still open', (_call, log) => log.filter(({ type }) => type === 'call').length > 1 || never()],
+    [
+      'has a call that is still open',
+      (_call, log) => log.filter(({ type }) => type === 'call').length > 1 || never(),
+    ],
   ])('are not compared if a change %s', { tags: 'slow' }, async (_, change) => {
     const members = () => (isAdapterCheck() ? names : [])
     const { adapter } = createLoggedStore(change, { members })
