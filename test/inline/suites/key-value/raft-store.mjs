@@ -191,6 +191,7 @@ export class Store {
         if (!this.isMajority((id) => id === this.self || this.peer(id).round >= read.round))
           return true
         read.resolve(this.data[read.key])
+        return false
       })
     if (!this.membersAt(this.commit).includes(this.self) && !this.members.includes(this.self))
       this.stepDown()
