@@ -28,8 +28,8 @@ export interface OpenRequest {
 
 /** The calls of the adapter in one run that have neither returned nor thrown. */
 export class OpenRequests<Request extends OpenRequest> {
-  /** For each request, oldest first, the incarnation of its server at the call. */
-  private readonly incarnations = new Map<Request, number>()
+  /** For each request, oldest first, the incarnation of its server, if that was up at the call. */
+  private readonly incarnations = new Map<Request, number | null>()
   private readonly environment = findCurrentNode()!.instance.environment as SimulatedEnvironment
   private readonly tolerates: Tolerance
 
@@ -38,7 +38,8 @@ export class OpenRequests<Request extends OpenRequest> {
   }
 
   add(request: Request): void {
-    this.incarnations.set(request, this.getInstance(request).incarnation)
+    const { up, incarnation } = this.getInstance(request)
+    this.incarnations.set(request, up ? incarnation : null)
   }
 
   delete(request: Request): void {
@@ -99,10 +100,10 @@ export class OpenRequests<Request extends OpenRequest> {
     return `${countLabel}${length} in ${this.environment.control!.plan.seed}`
   }
 
-  /** A server that has restarted knows nothing of the requests before that. */
+  /** A server that has stopped knows nothing of the requests before that. */
   private canSettle(request: Request, servers: readonly string[]): boolean {
-    const { id, up, isHealthy, incarnation } = this.getInstance(request)
-    return servers.includes(id) && up && isHealthy && incarnation === this.incarnations.get(request)
+    const { id, isHealthy, incarnation } = this.getInstance(request)
+    return servers.includes(id) && isHealthy && incarnation === this.incarnations.get(request)
   }
 
   private getInstance({ server }: Request): NodeInstance {

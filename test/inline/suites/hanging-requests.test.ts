@@ -1,14 +1,15 @@
-import { percent, seconds } from 'lightcone'
+import { crash, ms, percent, seconds } from 'lightcone'
 import { program } from 'lightcone/host'
-import { checkConformance } from 'lightcone/inline'
+import { checkConformance, simulated } from 'lightcone/inline'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { OpenRequests } from '../../../src/inline/suites/hanging-requests.ts'
 import { findEffect } from '../../../src/inline/suites/key-value/hanging-writes.ts'
 import { UpdateEffects } from '../../../src/inline/suites/update-effects.ts'
 import { createLoggedStore, selectRun } from './key-value/membership/stores.ts'
 
 const fails = /'requests settle' is violated/
 const never = () => new Promise(() => {})
-const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
+const sleep = (delayMs) => new Promise((resolve) => setTimeout(resolve, delayMs))
 const strict = { tolerates: { hangingRequests: false } }
 
 async function readSummary(check: () => Promise<unknown>): Promise<string> {
@@ -223,10 +224,10 @@ describe('with hangingRequests: false, a program', { tags: 'slow' }, () => {
     submit: (host, item) => request(host, `put/${item}/1`),
     read: (host) => request(host, 'keys'),
   })
-  const options = (faults, tolerates = {}) => ({
+  const options = (faults) => ({
     ...calm,
     swarm: { faults: [faults], outage: [1] },
-    tolerates: { ...strict.tolerates, ...tolerates },
+    ...strict,
   })
 
   it('must answer each request to a log', async () => {
@@ -250,14 +251,22 @@ describe('with hangingRequests: false, a program', { tags: 'slow' }, () => {
     })
     await checkConformance('key-value', createStore({}), options('paused-leader'))
   })
-
-  it('need not answer the requests that it had when it stopped', async () => {
-    // Like a client on UDP, this one does not notice that a server has gone.
-    const log = createLog({})
-    const read = (host) => log.read(host).catch(never)
-    await checkConformance('replicated-log', { ...log, read }, options('minority-down'))
-  })
 })
+
+it('a request is owed only by the incarnation of a serving node that got it', () =>
+  simulated({ seeds: 1, corpus: false }, async (sim) => {
+    for (const server of ['n1', 'n2']) sim.node(server, () => ({}))
+    const requests = new OpenRequests(strict.tolerates)
+    await sim.sleep(1)
+    requests.add({ server: 'n1' })
+    await sim.inject(crash('n1', { lasts: ms(10) }))
+    requests.add({ server: 'n1' })
+    await sim.sleep(ms(20))
+    requests.add({ server: 'n2' })
+    expect(requests.createCountLabel(['n1'])).toBe('open requests: 0 in 1')
+    requests.add({ server: 'n1' })
+    expect(requests.createCountLabel(['n1'])).toBe('open requests: 1 in 1')
+  }))
 
 describe('a read shows the effect of a delete', () => {
   const at = (invoked, returned?) => ({
