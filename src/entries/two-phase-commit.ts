@@ -5,6 +5,7 @@
  * - `abortsAreJustified` checks that such a participant aborts only if the transaction cannot
  *   commit, and `promisesAreLogged` that yes votes and commit decisions are durable before they are
  *   sent.
+ * - `force` and `write` append a record to the log of a coordinator or a participant, in a variant.
  */
 export { type TwoPhaseCommitBug, twoPhaseCommitBugs } from '../protocols/two-phase-commit/bugs.ts'
 export {
@@ -17,6 +18,7 @@ export {
   promisesAreLogged,
   twoPhaseCommitInvariants,
 } from '../protocols/two-phase-commit/invariants.ts'
+export { type DtLog, force, write } from '../protocols/two-phase-commit/log.ts'
 export type { TwoPhaseCommitMessage } from '../protocols/two-phase-commit/messages.ts'
 export {
   hasDecided,

@@ -15,7 +15,7 @@ export function force<LogRecord>(site: DtLog<LogRecord>, record: LogRecord): voi
   site.tail = []
 }
 
-/** Writes a record that may be lost. */
+/** Writes a record without forcing it: a crash before the next `force` loses it. */
 export function write<LogRecord>(site: DtLog<LogRecord>, record: LogRecord): void {
   site.tail.push(record)
 }
