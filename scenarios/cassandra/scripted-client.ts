@@ -100,7 +100,7 @@ interface ScriptOptions {
   readonly driver: CassandraClientOptions
 }
 
-interface ScriptState {
+export interface ScriptState {
   /** The index of the step that opened each connection. */
   stepByConnection: Record<string, number>
 }

@@ -14,7 +14,7 @@ import {
 // A user of a lock client that often gives up waiting, and soon asks again. The withdrawn request
 // may still be granted, and must neither count for the next one nor keep the lock.
 
-interface Locker {
+export interface Locker {
   status: 'idle' | 'waiting' | 'holding'
   turns: number
 }

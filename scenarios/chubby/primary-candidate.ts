@@ -30,7 +30,7 @@ interface Options {
   readonly ephemeral: boolean
 }
 
-interface Candidate {
+export interface Candidate {
   rounds: number
   /** The sequencer of the lock that it holds. */
   sequencer: Sequencer | null

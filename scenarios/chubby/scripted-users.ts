@@ -34,7 +34,7 @@ interface Step {
   readonly due: Interval
 }
 
-interface User {
+export interface User {
   status: ChubbyClient['status']
 }
 

@@ -13,7 +13,7 @@ import {
 const watchers = ['first', 'second', 'receipts'] as const
 type Watcher = (typeof watchers)[number]
 
-interface CounterUser {
+export interface CounterUser {
   /** The number of increments attempted. Persistent, so that receipts have unique names. */
   attempts: number
   /** The latest count that each watcher has read. */

@@ -23,7 +23,7 @@ import {
 // the root's children. In each round it also changes or deletes that znode, and pipelines a script
 // of requests on a new path, whose responses it knows in advance.
 
-interface Member {
+export interface Member {
   rounds: number
   /** The first round after the last one whose script was interrupted. */
   intactFrom: number

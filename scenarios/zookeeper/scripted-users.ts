@@ -40,7 +40,7 @@ interface Script extends Partial<ZookeeperClientOptions> {
   readonly connectionsMax?: number
 }
 
-interface User {
+export interface User {
   /** The client's state after its previous event. */
   previous: Pick<ZookeeperClient, 'status' | 'session' | 'connection'>
   connections: number

@@ -18,6 +18,7 @@ export {
   elements,
   everyAdditionCounts,
   growth,
+  type PlannedUpdate,
   writes,
 } from '../catalogue/systems/crdts/client.ts'
 export { type CrdtClusterOptions, crdtCluster } from '../catalogue/systems/crdts/cluster.ts'

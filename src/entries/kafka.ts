@@ -44,6 +44,7 @@ export {
   type KafkaTransactionalProducer,
   type KafkaTransactionalProducerOptions,
   kafkaTransactionalProducer,
+  type PlannedTransaction,
 } from '../catalogue/systems/kafka/clients/transactional-producer.ts'
 export { kafkaCluster } from '../catalogue/systems/kafka/cluster.ts'
 export type { KafkaController } from '../catalogue/systems/kafka/controller/state.ts'

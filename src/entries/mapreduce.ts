@@ -4,7 +4,11 @@
  * `haltonPi` is a job that estimates π from Halton points, and `haltonFiles` its input.
  * `outputAtEnd` builds a property of a job's final output.
  */
-export type { BatchCluster, BatchClusterOptions } from '../catalogue/systems/batch/cluster.ts'
+export type {
+  BatchCluster,
+  BatchClusterOptions,
+  BatchSystem,
+} from '../catalogue/systems/batch/cluster.ts'
 export type { JobOutcome } from '../catalogue/systems/batch/master-state.ts'
 export { rangePartition, type SortKey } from '../catalogue/systems/batch/records.ts'
 export type { BatchWorker } from '../catalogue/systems/batch/worker-state.ts'

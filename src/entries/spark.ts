@@ -7,7 +7,11 @@
  * executor. `resultAtEnd` builds a property of a program's final result. `updatesApplyOnce` checks
  * that accumulators count each partition once, however often it was computed.
  */
-export type { BatchCluster, BatchClusterOptions } from '../catalogue/systems/batch/cluster.ts'
+export type {
+  BatchCluster,
+  BatchClusterOptions,
+  BatchSystem,
+} from '../catalogue/systems/batch/cluster.ts'
 export type { JobOutcome } from '../catalogue/systems/batch/master-state.ts'
 export { type SparkBug, sparkBugs } from '../catalogue/systems/spark/bugs.ts'
 export { type SparkOptions, sparkCluster } from '../catalogue/systems/spark/cluster.ts'

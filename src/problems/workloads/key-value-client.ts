@@ -12,7 +12,7 @@ import type { KeyValueRequest, KeyValueResponse } from '../key-value.ts'
 import { getGrowingTimeout, pickSuccessor } from '../server-rotation.ts'
 import { type ClientProgress, createOperationsReturnProperty } from './client-progress.ts'
 import { registerWorkload } from './mixes.ts'
-import { type PaceOptions, planOperations, workloadShape } from './pace.ts'
+import { type PaceOptions, planOperations, readThinkTime, workloadShape } from './pace.ts'
 import type { Workload } from './workload.ts'
 
 /** The options of {@link keyValueClient}. */
@@ -61,32 +61,35 @@ type Ctx = ProgramContext<Message, KeyValueClientOptions>
 
 const defaultWorkload = registerWorkload()
 
-const definition = defineProgram<KeyValueClient, Message, KeyValueClientOptions>(
-  'key-value-client',
-  {
-    client: true,
-    steady: true,
-    persistent: ['counter'],
-    initial: ({ servers }) => ({ favourite: servers[0]!, counter: 0, over: 0, planned: 0 }),
-    operations: (options, random, { self }) =>
-      planOperations(options, options.workload ?? defaultWorkload, random, self),
-    *run(state, ctx) {
-      const operations = ctx.operations as readonly KeyValueClientOperation[]
-      const { giveUpAfter = Infinity, servers } = ctx.options
-      state.planned = operations.length
-      // Clients begin at different servers, as behind a load balancer.
-      state.favourite = ctx.random.pick(servers)
-      for (const { after: thinkTime, input } of operations) {
-        yield* ctx.sleep(thinkTime)
-        // Records the invocation in the history. Without `complete`, it stays indeterminate.
-        const operation = ctx.invoke(input)
-        const output = yield* executeOperation(state, ctx, input, ctx.steadyNow + giveUpAfter)
-        state.over++
-        if (output !== null) ctx.complete(operation, output.value)
-      }
-    },
+const definition = defineProgram<
+  KeyValueClient,
+  Message,
+  KeyValueClientOptions,
+  KeyValueClientOperation
+>('key-value-client', {
+  client: true,
+  steady: true,
+  persistent: ['counter'],
+  initial: ({ servers }) => ({ favourite: servers[0]!, counter: 0, over: 0, planned: 0 }),
+  operations: (options, random, { self }) =>
+    planOperations(options, options.workload ?? defaultWorkload, random, self),
+  *run(state, ctx) {
+    const { operations } = ctx
+    const { giveUpAfter = Infinity, servers } = ctx.options
+    state.planned = operations.length
+    // Clients begin at different servers, as behind a load balancer.
+    state.favourite = ctx.random.pick(servers)
+    for (const planned of operations) {
+      yield* ctx.sleep(readThinkTime(planned, ctx.self))
+      const { input } = planned
+      // Records the invocation in the history. Without `complete`, it stays indeterminate.
+      const operation = ctx.invoke(input)
+      const output = yield* executeOperation(state, ctx, input, ctx.steadyNow + giveUpAfter)
+      state.over++
+      if (output !== null) ctx.complete(operation, output.value)
+    }
   },
-)
+})
 
 /**
  * A key-value store client that tries each server in turn until one responds. For a write, it first

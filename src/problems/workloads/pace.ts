@@ -1,3 +1,4 @@
+import { formatValue } from '../../simulator/data/format.ts'
 import { sampleExponential } from '../../simulator/kernel/logarithm.ts'
 import type { Random } from '../../simulator/kernel/random.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
@@ -48,10 +49,22 @@ export function createThinkTimeSampler(options: PaceOptions): (random: Random) =
   return (random) => Math.round(mean * sampleExponential(random.bits()))
 }
 
+/** One operation of a client that pauses before each. */
 export interface PlannedOperation<Input> {
   /** The think time before the operation, in µs. */
   readonly after: Micros
   readonly input: Input
+}
+
+/**
+ * Returns the think time before an operation, which may come from the user's own generator.
+ * @throws UsageError if it has none.
+ */
+export function readThinkTime(operation: PlannedOperation<unknown>, client: NodeId): Micros {
+  if (operation?.after !== undefined) return operation.after
+  throw invalid(
+    `Expected each operation of ${client} to be { after, input }, where after is a pause in µs, got ${formatValue(operation)}; operations(…) of lightcone/fast-check adds the pauses.`,
+  )
 }
 
 /** Draws the operations of the client `self`: 10 unless `options.operations` says otherwise. */

@@ -5,7 +5,7 @@ import type { WorkloadContext } from '../../simulator/node/definition.ts'
 import type { NodeParts } from '../../simulator/node/definition-fields.ts'
 import type { ClientProgress } from './client-progress.ts'
 import { registerWorkload } from './mixes.ts'
-import { type PaceOptions, type PlannedOperation, planOperations } from './pace.ts'
+import { type PaceOptions, type PlannedOperation, planOperations, readThinkTime } from './pace.ts'
 import type { Workload } from './workload.ts'
 
 /** Options for a client of read/write registers. */
@@ -88,8 +88,8 @@ export function endOperation<Options>(state: RegisterClient, ctx: Ctx<Options>):
 
 export function scheduleNextOperation<Options>(
   state: ClientProgress,
-  ctx: Pick<Ctx<Options>, 'operations' | 'after'>,
+  ctx: Pick<Ctx<Options>, 'self' | 'operations' | 'after'>,
 ): void {
   const planned = ctx.operations[state.over] as PlannedOperation<unknown> | undefined
-  if (planned !== undefined) ctx.after(planned.after, 'next')
+  if (planned !== undefined) ctx.after(readThinkTime(planned, ctx.self), 'next')
 }

@@ -2,10 +2,12 @@ import type { Random } from '../../simulator/kernel/random.ts'
 import { type Micros, ms, seconds } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { defineProgram } from '../../simulator/node/define-node.ts'
+import type { NodeFactory, NodeSpec } from '../../simulator/node/definition.ts'
 import { withOptionChecks } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { CommitRequest, CommitResponse } from '../atomic-commit.ts'
-import { createThinkTimeSampler, type PaceOptions, workloadShape } from './pace.ts'
+import { createThinkTimeSampler, type PaceOptions, readThinkTime, workloadShape } from './pace.ts'
+import type { WorkloadInput } from './workload.ts'
 
 /** A generator of distributed transactions. */
 export interface TransactionWorkload<Input = unknown> {
@@ -19,10 +21,11 @@ export interface TransactionWorkload<Input = unknown> {
 }
 
 /** The options of {@link transactionClient}. */
-export interface TransactionClientOptions extends PaceOptions {
+export interface TransactionClientOptions<W extends TransactionWorkload = TransactionWorkload>
+  extends PaceOptions {
   /** The coordinators. Each transaction goes to a random one. */
   readonly coordinators: readonly NodeId[]
-  readonly workload: TransactionWorkload
+  readonly workload: W
   /**
    * The number of transactions.
    * @defaultValue 10
@@ -52,6 +55,14 @@ export interface TransactionClient {
   open: number
 }
 
+/** The type of `transactionClient`. A client's inputs have the type of its workload's. */
+export interface TransactionClientFactory
+  extends Pick<NodeFactory<TransactionClient, never>, 'kind' | 'stateType' | 'definition'> {
+  <W extends TransactionWorkload>(
+    options: TransactionClientOptions<W>,
+  ): NodeSpec<TransactionClient, TransactionClientOperation<WorkloadInput<W>>>
+}
+
 const definition = defineProgram<
   TransactionClient,
   CommitRequest | CommitResponse,
@@ -77,12 +88,9 @@ const definition = defineProgram<
   },
   *run(state, ctx) {
     const { workload, timeout = seconds(1) } = ctx.options
-    for (const {
-      after,
-      coordinator,
-      input,
-    } of ctx.operations as readonly TransactionClientOperation[]) {
-      yield* ctx.sleep(after)
+    for (const planned of ctx.operations as readonly TransactionClientOperation[]) {
+      yield* ctx.sleep(readThinkTime(planned, ctx.self))
+      const { coordinator, input } = planned
       // Records the invocation in the history; `complete` or `fail` records its outcome.
       const operation = ctx.invoke(input)
       const request = ++state.request
@@ -116,4 +124,4 @@ export const transactionClient = withOptionChecks(
     timeout: is.time(),
   },
   ['coordinators', 'workload'],
-)
+) as TransactionClientFactory

@@ -20,6 +20,9 @@ export interface Workload<Input = unknown> {
   isRefused?(input: Input, output: unknown): boolean
 }
 
+/** The type of the operations that a workload generates. */
+export type WorkloadInput<W extends Pick<Workload, 'next'>> = ReturnType<W['next']>
+
 /** The check for a `workload` option. */
 export const checkWorkload = is.satisfying<Workload>(
   'a workload, such as registerWorkload()',

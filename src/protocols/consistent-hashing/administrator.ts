@@ -42,36 +42,36 @@ export interface Administrator {
   accepted: number
 }
 
-const definition = defineProgram<Administrator, StoreMessage, AdministratorOptions>(
-  'administrator',
-  {
-    client: true,
-    steady: true,
-    initial: () => ({ accepted: 0 }),
-    // Generates the changes up front; `run` reads them as `ctx.operations`.
-    operations({ changes }, random, { nodes }) {
-      const planned = 'members' in changes ? generateChanges(changes, random) : changes
-      for (const change of planned) {
-        const node = 'join' in change ? change.join.id : change.leave
-        is.node(nodes)(node, 'each node in storeAdministrator({ changes })')
-      }
-      return planned
-    },
-    *run(state, ctx) {
-      const { membership } = ctx.options
-      for (const { after, ...change } of ctx.operations as readonly TimedMembershipChange[]) {
-        yield* ctx.sleep(after)
-        const request = { type: 'change', sequence: state.accepted + 1, change } as const
-        let timeouts = 0
-        while (
-          (yield* ctx.call(membership, request, getGrowingTimeout(timeouts, ms(200)))) === null
-        )
-          timeouts++
-        state.accepted++
-      }
-    },
+const definition = defineProgram<
+  Administrator,
+  StoreMessage,
+  AdministratorOptions,
+  TimedMembershipChange
+>('administrator', {
+  client: true,
+  steady: true,
+  initial: () => ({ accepted: 0 }),
+  // Generates the changes up front; `run` reads them as `ctx.operations`.
+  operations({ changes }, random, { nodes }) {
+    const planned = 'members' in changes ? generateChanges(changes, random) : changes
+    for (const change of planned) {
+      const node = 'join' in change ? change.join.id : change.leave
+      is.node(nodes)(node, 'each node in storeAdministrator({ changes })')
+    }
+    return planned
   },
-)
+  *run(state, ctx) {
+    const { membership } = ctx.options
+    for (const { after, ...change } of ctx.operations) {
+      yield* ctx.sleep(after)
+      const request = { type: 'change', sequence: state.accepted + 1, change } as const
+      let timeouts = 0
+      while ((yield* ctx.call(membership, request, getGrowingTimeout(timeouts, ms(200)))) === null)
+        timeouts++
+      state.accepted++
+    }
+  },
+})
 
 const checkTimedChange = is.either(
   (value) => is.isObject(value) && 'leave' in value,

@@ -7,6 +7,7 @@ import type { KeyValueInput } from '../../simulator/checkers/models/key-value.ts
 import type { RegisterInput } from '../../simulator/checkers/models/register.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
+import type { NodeOperation } from '../../simulator/node/definition.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -50,6 +51,10 @@ const checkUnkeyed = is.options<OperationConstraints>(operationChecks)
  * An arbitrary of the operations that one of the scenario's clients draws from a seed, or a
  * subsequence of them. It works for any client and shrinks by dropping operations.
  */
+export function drawnOperations<S extends Scenario, Id extends NodeId>(
+  scenario: S,
+  client: Id,
+): fc.Arbitrary<readonly NodeOperation<S['nodes'][Id]>[]>
 export function drawnOperations(
   scenario: Scenario,
   client: NodeId,

@@ -1,3 +1,14 @@
+import {
+  keyValueClient,
+  logClient,
+  planOf,
+  scenario,
+  simulate,
+  transactionClient,
+  transferTransactions,
+} from 'lightcone'
+import { cassandraClient } from 'lightcone/cassandra'
+import { rangeClient } from 'lightcone/ranges'
 import { describe, expect, it } from 'vitest'
 import { createThinkTimeSampler, paceShape } from '../../../src/problems/workloads/pace.ts'
 import { UsageError } from '../../../src/simulator/kernel/errors.ts'
@@ -37,6 +48,26 @@ describe('createThinkTimeSampler', () => {
   ])('refuses %o', (options) => {
     expect(() => createThinkTimeSampler(is.options(paceShape)(options, 'client()'))).toThrow(
       UsageError,
+    )
+  })
+})
+
+describe('a client that is given a command without a pause', () => {
+  const servers = ['client']
+  const workload = transferTransactions({ client: ['a', 'b'] })
+  const clients = [
+    logClient({ servers }),
+    keyValueClient({ servers }),
+    transactionClient({ coordinators: servers, workload }),
+    cassandraClient({ servers }),
+    rangeClient({ driver: 'client' }),
+  ]
+
+  it.for(clients)('says what an operation looks like: $kind', (client) => {
+    const alone = scenario({ title: 'A client', nodes: { client }, until: seconds(1) })
+    const plan = { ...planOf(alone, 1), operations: { client: [{ type: 'buy' }] } }
+    expect(simulate(alone, { plan }).violations[0].message).toMatch(
+      /UsageError: Expected each operation of client to be \{ after, input \}.* got .*buy/,
     )
   })
 })

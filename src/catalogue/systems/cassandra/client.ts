@@ -104,61 +104,65 @@ type Ctx = Context<Message, CassandraClientOptions, 'next' | 'timeout'>
 /** The only column that the client reads and writes. */
 const column = 'value'
 
-const definition = defineNode<CassandraClient, Message, CassandraClientOptions, 'next' | 'timeout'>(
-  'cassandra-client',
-  {
-    client: true,
-    initial(options) {
-      return {
-        // The current coordinator.
-        favourite: options.servers[0]!,
-        // Numbers of finished operations, and of all operations.
-        over: 0,
-        planned: options.operations ?? 10,
-        connection: null,
-        lastTimestamp: 0,
-        current: null,
-      }
-    },
-    operations: (options, random, { self }) =>
-      planOperations<CassandraInput>(options, options.workload ?? registerWorkload(), random, self),
-    boot(state, ctx) {
-      state.planned = ctx.operations.length
-      // Clients start at different nodes, as they would behind a load balancer.
-      state.favourite = ctx.random.pick(ctx.options.servers)
-      scheduleNextOperation(state, ctx)
-    },
-    on: {
-      select: enqueueStatement,
-      update: enqueueStatement,
-      delete: enqueueStatement,
-      selected: handleResponse,
-      written: handleResponse,
-      compared: handleResponse,
-      unavailable: handleResponse,
-      timedOut: handleResponse,
-      disconnected(state, _message, ctx) {
-        if (ctx.connection === state.connection) retryOrAbandon(state, ctx)
-      },
-    },
-    timeout: {
-      next(state, ctx) {
-        const { input } = ctx.operations[state.over] as PlannedOperation<CassandraInput>
-        state.current = {
-          operation: ctx.invoke(input),
-          input,
-          outputs: [],
-          statement: null,
-          attempts: 0,
-        }
-        sendStatement(state, ctx)
-      },
-      timeout: retryOrAbandon,
-    },
-    // These timers run on the monotonic clock.
-    steady: ['next', 'timeout'],
+const definition = defineNode<
+  CassandraClient,
+  Message,
+  CassandraClientOptions,
+  'next' | 'timeout',
+  never,
+  PlannedOperation<CassandraInput>
+>('cassandra-client', {
+  client: true,
+  initial(options) {
+    return {
+      // The current coordinator.
+      favourite: options.servers[0]!,
+      // Numbers of finished operations, and of all operations.
+      over: 0,
+      planned: options.operations ?? 10,
+      connection: null,
+      lastTimestamp: 0,
+      current: null,
+    }
   },
-)
+  operations: (options, random, { self }) =>
+    planOperations<CassandraInput>(options, options.workload ?? registerWorkload(), random, self),
+  boot(state, ctx) {
+    state.planned = ctx.operations.length
+    // Clients start at different nodes, as they would behind a load balancer.
+    state.favourite = ctx.random.pick(ctx.options.servers)
+    scheduleNextOperation(state, ctx)
+  },
+  on: {
+    select: enqueueStatement,
+    update: enqueueStatement,
+    delete: enqueueStatement,
+    selected: handleResponse,
+    written: handleResponse,
+    compared: handleResponse,
+    unavailable: handleResponse,
+    timedOut: handleResponse,
+    disconnected(state, _message, ctx) {
+      if (ctx.connection === state.connection) retryOrAbandon(state, ctx)
+    },
+  },
+  timeout: {
+    next(state, ctx) {
+      const { input } = ctx.operations[state.over]!
+      state.current = {
+        operation: ctx.invoke(input),
+        input,
+        outputs: [],
+        statement: null,
+        attempts: 0,
+      }
+      sendStatement(state, ctx)
+    },
+    timeout: retryOrAbandon,
+  },
+  // These timers run on the monotonic clock.
+  steady: ['next', 'timeout'],
+})
 
 const checkOptions = is.options<CassandraClientOptions>(
   {

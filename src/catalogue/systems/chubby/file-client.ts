@@ -1,5 +1,5 @@
 import { createOperationsReturnProperty } from '../../../problems/workloads/client-progress.ts'
-import { workloadShape } from '../../../problems/workloads/pace.ts'
+import { type PlannedOperation, workloadShape } from '../../../problems/workloads/pace.ts'
 import {
   endOperation,
   type RegisterClient,
@@ -56,14 +56,18 @@ const session = part('session', chubbyClient, {
   },
 })
 
-const definition = defineNode<RegisterClient, never, ChubbyFileClientOptions, 'next'>(
-  'chubby-file-client',
-  {
-    // The generic register workload, which calls `sendOperation` for each operation.
-    ...registerClient(({ servers }: ChubbyFileClientOptions) => servers, sendOperation),
-    parts: [session],
-  },
-)
+const definition = defineNode<
+  RegisterClient,
+  never,
+  ChubbyFileClientOptions,
+  'next',
+  never,
+  PlannedOperation<RegisterInput>
+>('chubby-file-client', {
+  // The generic register workload, which calls `sendOperation` for each operation.
+  ...registerClient(({ servers }: ChubbyFileClientOptions) => servers, sendOperation),
+  parts: [session],
+})
 
 const checkOptions = is.options<ChubbyFileClientOptions>({ ...clientShape, ...workloadShape }, [
   'servers',

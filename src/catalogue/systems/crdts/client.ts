@@ -45,40 +45,42 @@ export interface CrdtClient {
   open: unknown
 }
 
-interface PlannedUpdate {
+/** One operation of a CRDT client. */
+export interface PlannedUpdate {
   /** The think time before it, in µs. */
   readonly after: Micros
   readonly update: unknown
 }
 
-const definition = defineProgram<CrdtClient, CrdtMessage, CrdtClientOptions>('crdt-client', {
-  client: true,
-  // Its waits follow the monotonic clock.
-  steady: true,
-  initial: () => ({ acknowledged: [], open: null }),
-  operations(options, random, { self }) {
-    const drawThinkTime = createThinkTimeSampler(options)
-    return Array.from({ length: options.operations ?? 10 }, (_, index): PlannedUpdate => {
-      const after = drawThinkTime(random)
-      return { after, update: options.updates(random, self, index + 1) }
-    })
+const definition = defineProgram<CrdtClient, CrdtMessage, CrdtClientOptions, PlannedUpdate>(
+  'crdt-client',
+  {
+    client: true,
+    // Its waits follow the monotonic clock.
+    steady: true,
+    initial: () => ({ acknowledged: [], open: null }),
+    operations(options, random, { self }) {
+      const drawThinkTime = createThinkTimeSampler(options)
+      return Array.from({ length: options.operations ?? 10 }, (_, index): PlannedUpdate => {
+        const after = drawThinkTime(random)
+        return { after, update: options.updates(random, self, index + 1) }
+      })
+    },
+    *run(state, ctx) {
+      const { replica, retryEvery = ms(200) } = ctx.options
+      for (const [index, { after, update }] of ctx.operations.entries()) {
+        yield* ctx.sleep(after)
+        state.open = update
+        const operation = ctx.invoke(update)
+        const id = `${ctx.self}#${index + 1}`
+        while ((yield* ctx.call(replica, { type: 'update', id, update }, retryEvery)) === null);
+        ctx.complete(operation)
+        state.acknowledged.push(update)
+        state.open = null
+      }
+    },
   },
-  *run(state, ctx) {
-    const { replica, retryEvery = ms(200) } = ctx.options
-    for (const [index, { after, update }] of (
-      ctx.operations as readonly PlannedUpdate[]
-    ).entries()) {
-      yield* ctx.sleep(after)
-      state.open = update
-      const operation = ctx.invoke(update)
-      const id = `${ctx.self}#${index + 1}`
-      while ((yield* ctx.call(replica, { type: 'update', id, update }, retryEvery)) === null);
-      ctx.complete(operation)
-      state.acknowledged.push(update)
-      state.open = null
-    }
-  },
-})
+)
 
 /** A client that sends updates to one replica, retrying each until it is acknowledged. */
 export const crdtClient = withOptionChecks(

@@ -59,23 +59,26 @@ const dfs = part('dfs', hdfsClient, {
   },
 })
 
-const definition = defineNode<HdfsUser, never, HdfsUserOptions, 'next'>('hdfs-user', {
-  initial: () => ({ operation: 0, step: 0, asked: null, answer: null, isDone: false }),
-  persistent: ['operation', 'step'],
-  parts: [dfs],
-  operations(options, random, { self }) {
-    const { hdfs, operations = 0, script = [] } = options
-    return [
-      ...Array.from({ length: operations }, (_, index) =>
-        generateOperation(`${self}.${index}`, hdfs, random),
-      ),
-      script,
-    ]
+const definition = defineNode<HdfsUser, never, HdfsUserOptions, 'next', never, readonly HdfsStep[]>(
+  'hdfs-user',
+  {
+    initial: () => ({ operation: 0, step: 0, asked: null, answer: null, isDone: false }),
+    persistent: ['operation', 'step'],
+    parts: [dfs],
+    operations(options, random, { self }) {
+      const { hdfs, operations = 0, script = [] } = options
+      return [
+        ...Array.from({ length: operations }, (_, index) =>
+          generateOperation(`${self}.${index}`, hdfs, random),
+        ),
+        script,
+      ]
+    },
+    boot: runNextStep,
+    timeout: { next: runNextStep },
+    steady: ['next'],
   },
-  boot: runNextStep,
-  timeout: { next: runNextStep },
-  steady: ['next'],
-})
+)
 
 /**
  * A workload node that runs random operations and a script, and records them in the history. Fault

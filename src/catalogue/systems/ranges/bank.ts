@@ -4,7 +4,11 @@
 import { type Balances, type BankInput, bank } from '../../../problems/machines/bank.ts'
 import { createOperationsReturnProperty } from '../../../problems/workloads/client-progress.ts'
 import { bankWorkload } from '../../../problems/workloads/mixes.ts'
-import { type PaceOptions, planOperations } from '../../../problems/workloads/pace.ts'
+import {
+  type PaceOptions,
+  type PlannedOperation,
+  planOperations,
+} from '../../../problems/workloads/pace.ts'
 import type { EventuallyOptions } from '../../../simulator/checkers/eventually.ts'
 import { impossible, type Model } from '../../../simulator/checkers/linearizability/model.ts'
 import type { Property } from '../../../simulator/checkers/property.ts'
@@ -39,7 +43,12 @@ export interface RangeBankOptions extends RoutingOptions, PaceOptions {
 
 type Ctx = RoutingCtx<RangeBankOptions>
 
-const definition = defineProgram<Router, RangesMessage, RangeBankOptions>('range-bank', {
+const definition = defineProgram<
+  Router,
+  RangesMessage,
+  RangeBankOptions,
+  PlannedOperation<BankInput>
+>('range-bank', {
   client: true,
   steady: true,
   initial: createRouter,

@@ -13,6 +13,7 @@ import {
   type PlannedOperation,
   paceShape,
   planOperations,
+  readThinkTime,
 } from '../../../problems/workloads/pace.ts'
 import { checkWorkload, type Workload } from '../../../problems/workloads/workload.ts'
 import type { EventuallyOptions } from '../../../simulator/checkers/eventually.ts'
@@ -143,7 +144,12 @@ export function updateRoute(
   return hint === null ? ms(10) : 0
 }
 
-const definition = defineProgram<Router, RangesMessage, RangeClientOptions>('range-client', {
+const definition = defineProgram<
+  Router,
+  RangesMessage,
+  RangeClientOptions,
+  PlannedOperation<KeyValueInput>
+>('range-client', {
   client: true,
   steady: true,
   initial: createRouter,
@@ -187,8 +193,9 @@ export function* runOperations<Ctx extends RoutingCtx, Input>(
   const operations = ctx.operations as readonly PlannedOperation<Input>[]
   startRouter(state, ctx)
   state.planned = operations.length
-  for (const { after: thinkTime, input } of operations) {
-    yield* ctx.sleep(thinkTime)
+  for (const planned of operations) {
+    yield* ctx.sleep(readThinkTime(planned, ctx.self))
+    const { input } = planned
     const operation = ctx.invoke(input)
     ctx.complete(operation, yield* execute(state, ctx, input))
     state.over++

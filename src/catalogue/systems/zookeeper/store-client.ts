@@ -1,5 +1,5 @@
 import { createOperationsReturnProperty } from '../../../problems/workloads/client-progress.ts'
-import { workloadShape } from '../../../problems/workloads/pace.ts'
+import { type PlannedOperation, workloadShape } from '../../../problems/workloads/pace.ts'
 import {
   endOperation,
   type RegisterClient,
@@ -69,14 +69,18 @@ const session = part('session', zookeeperClient, {
   },
 })
 
-const definition = defineNode<RegisterClient, never, ZookeeperStoreClientOptions, 'next'>(
-  'zookeeper-store-client',
-  {
-    // The generic register workload, which calls `sendOperation` for each operation.
-    ...registerClient(({ servers }: ZookeeperStoreClientOptions) => servers, sendOperation),
-    parts: [session],
-  },
-)
+const definition = defineNode<
+  RegisterClient,
+  never,
+  ZookeeperStoreClientOptions,
+  'next',
+  never,
+  PlannedOperation<RegisterInput>
+>('zookeeper-store-client', {
+  // The generic register workload, which calls `sendOperation` for each operation.
+  ...registerClient(({ servers }: ZookeeperStoreClientOptions) => servers, sendOperation),
+  parts: [session],
+})
 
 const checkOptions = is.options<ZookeeperStoreClientOptions>(
   {

@@ -55,42 +55,44 @@ export interface RaftAdministrator {
 
 type Ctx = ProgramContext<Message, RaftAdministratorOptions>
 
-const definition = defineProgram<RaftAdministrator, Message, RaftAdministratorOptions>(
-  'raft-administrator',
-  {
-    client: true,
-    steady: true,
-    initial: ({ servers }) => ({
-      favourite: servers[0] ?? '',
-      fulfilled: 0,
-      refused: 0,
-      planned: 0,
-    }),
-    // Generates the requests up front. Random ones fall in the first half of the run (`until` µs).
-    operations({ servers, steps = [], draws = 0, membersMin = 3 }, random, { until }) {
-      const randomSteps = Array.from({ length: draws }, (): RaftAdministratorStep => {
-        const at = random.int(0, Math.floor(until / 2))
-        if (random.chance(1, 3))
-          return { at, request: { type: 'transferLeadership', to: random.pick(servers) } }
-        const members = random.sample(
-          servers,
-          random.int(Math.min(membersMin, servers.length), servers.length),
-        )
-        return { at, request: { type: 'changeMembership', members } }
-      })
-      return [...steps, ...randomSteps].sort((a, b) => a.at - b.at)
-    },
-    *run(state, ctx) {
-      const steps = ctx.operations as readonly RaftAdministratorStep[]
-      state.planned = steps.length
-      for (const [index, { at, request }] of steps.entries()) {
-        yield* ctx.sleep(Math.max(0, at - readUptime(ctx)))
-        const isNumbered = ctx.options.numbered !== false
-        yield* callUntilDone(state, ctx, isNumbered ? { ...request, sequence: index + 1 } : request)
-      }
-    },
+const definition = defineProgram<
+  RaftAdministrator,
+  Message,
+  RaftAdministratorOptions,
+  RaftAdministratorStep
+>('raft-administrator', {
+  client: true,
+  steady: true,
+  initial: ({ servers }) => ({
+    favourite: servers[0] ?? '',
+    fulfilled: 0,
+    refused: 0,
+    planned: 0,
+  }),
+  // Generates the requests up front. Random ones fall in the first half of the run (`until` µs).
+  operations({ servers, steps = [], draws = 0, membersMin = 3 }, random, { until }) {
+    const randomSteps = Array.from({ length: draws }, (): RaftAdministratorStep => {
+      const at = random.int(0, Math.floor(until / 2))
+      if (random.chance(1, 3))
+        return { at, request: { type: 'transferLeadership', to: random.pick(servers) } }
+      const members = random.sample(
+        servers,
+        random.int(Math.min(membersMin, servers.length), servers.length),
+      )
+      return { at, request: { type: 'changeMembership', members } }
+    })
+    return [...steps, ...randomSteps].sort((a, b) => a.at - b.at)
   },
-)
+  *run(state, ctx) {
+    const steps = ctx.operations
+    state.planned = steps.length
+    for (const [index, { at, request }] of steps.entries()) {
+      yield* ctx.sleep(Math.max(0, at - readUptime(ctx)))
+      const isNumbered = ctx.options.numbered !== false
+      yield* callUntilDone(state, ctx, isNumbered ? { ...request, sequence: index + 1 } : request)
+    }
+  },
+})
 
 type RequestOf<Type> = Extract<AdministratorRequest, { readonly type: Type }>
 

@@ -1,6 +1,6 @@
 import * as is from '../../options/checks.ts'
 import type { AnyMessage, NodeKind } from '../context.ts'
-import type { HandlerTypes, NodeFactory, NodeSpec } from '../definition.ts'
+import type { HandlerTypes, NodeFactory, NodeOperation, NodeSpec } from '../definition.ts'
 import { markAsUserDefined } from '../user-nodes.ts'
 import { deriveDefinition } from './derive-definition.ts'
 import { instrumentRules } from './named-rules.ts'
@@ -65,7 +65,8 @@ export function defineVariant<
 ): NodeFactory<
   VariantState<Base, AddedState>,
   NonNullable<Parameters<Base>[0]>,
-  VariantTypes<Base, AddedMessage, AddedTimer>
+  VariantTypes<Base, AddedMessage, AddedTimer>,
+  NodeOperation<ReturnType<Base>>
 >
 
 export function defineVariant(factory: AnyFactory, given: object): AnyFactory {

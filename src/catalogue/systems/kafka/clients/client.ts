@@ -1,6 +1,6 @@
 import { fromKeys } from '../../../../simulator/data/collections.ts'
 import { defineNode } from '../../../../simulator/node/define-node.ts'
-import type { NodeFactory } from '../../../../simulator/node/definition.ts'
+import type { HandlerTypes, NodeFactory } from '../../../../simulator/node/definition.ts'
 import type { NodeParts } from '../../../../simulator/node/definition-fields.ts'
 import { shareAmongParts } from '../../../../simulator/node/parts/shared-messages.ts'
 import * as is from '../../../../simulator/options/checks.ts'
@@ -39,10 +39,11 @@ export function defineClient<
   State extends Client,
   Options,
   Settings extends KafkaClientOptions = Options & KafkaClientOptions,
+  Operation = unknown,
 >(
   kind: string,
   { settings, ready, answered, ...parts }: ClientDefinition<State, Options, Settings>,
-): NodeFactory<State, Options> {
+): NodeFactory<State, Options, HandlerTypes, Operation> {
   const { response, leaderFound, disconnected, timeout } = createCallHandlers<State, Settings>(
     (state, pending, reply, ctx) => {
       if (reply.type === 'topics') {
@@ -99,8 +100,9 @@ export function defineClient<
     // These timers run on the monotonic clock.
     steady: ['start', 'call', ...Object.keys(parts.timeout ?? {})],
   })
-  const factory = (options: Options) => ({ kind, definition, options: settings(options) })
-  return Object.assign(factory, { kind, definition }) as NodeFactory<State, Options>
+  const createSpec = (options: Options) => ({ kind, definition, options: settings(options) })
+  const factory = Object.assign(createSpec, { kind, definition })
+  return factory as NodeFactory<State, Options, HandlerTypes, Operation>
 }
 
 /** @throws UsageError if the cluster has no such topic. */

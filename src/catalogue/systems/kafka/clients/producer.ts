@@ -170,74 +170,76 @@ function resolveProducerOptions(options: KafkaProducerOptions): Settings {
  * it in `send` messages. When embedded in another node as a part, it sends only what that parent
  * passes to it, and replies to each `send`.
  */
-export const kafkaProducer = defineClient<KafkaProducer, KafkaProducerOptions, Settings>(
-  'kafka-producer',
-  {
-    settings: resolveProducerOptions,
-    initial: () => ({
-      ...createClientState(),
-      producer: null,
-      queues: {},
-      // Counter for round-robin partitioning.
-      turn: 0,
-      begun: 0,
-      isThrough: false,
-      unsettled: 0,
-      acknowledged: 0,
-      measured: 0,
-      early: [],
-    }),
-    persistent: ['begun'],
-    // Generates the workload before the run; handlers read it as `ctx.operations`.
-    operations({ records = 20, keys, startAt = 0, ...pace }, random, { self }): PlannedRecord[] {
-      if (typeof records === 'object') return sortBy(records, ({ at }) => at)
-      const pause = createThinkTimeSampler(pace)
-      let at = startAt
-      return Array.from({ length: records }, (_, index) => ({
-        at: (at += pause(random)),
-        ...(keys && { key: `k${random.int(1, keys)}` }),
-        value: `${self}.${index + 1}`,
-      }))
-    },
-    ready: (state, ctx) =>
-      ctx.options.idempotence
-        ? sendRequest(state, anyBroker, 'id', { type: 'initProducerId' }, ctx)
-        : startSending(state, ctx),
-    answered(state, pending, response, ctx) {
-      if (response.type === 'producerId') {
-        state.producer = response.producer
-        startSending(state, ctx)
-        return
-      }
-      const batch = handleProduceResponse(state, pending, response, ctx)
-      if (batch !== null)
-        reportResults(state, pending.partition, batch.parcels, response, batch.isInDoubt, ctx)
-    },
-    on: {
-      send(state, { key = null, value }, ctx) {
-        if (state.early === null) send(state, key, value, ctx.caller, ctx)
-        else state.early.push({ key, value, caller: ctx.caller })
-      },
-    },
-    timeout: {
-      next(state, ctx) {
-        const { key = null, value } = ctx.operations[state.begun++] as PlannedRecord
-        send(state, key, value, null, ctx)
-        scheduleNextRecord(state, ctx)
-      },
-      linger: (state, ctx, partition) => drain(state, partition, ctx),
-      measure(state, ctx) {
-        if (state.isThrough && ctx.operations.length > 0) return
-        ctx.measure(
-          `${ctx.options.measure} throughput`,
-          ((state.acknowledged - state.measured) * 1_000_000) / measureInterval,
-        )
-        state.measured = state.acknowledged
-        ctx.after(measureInterval, 'measure')
-      },
+export const kafkaProducer = defineClient<
+  KafkaProducer,
+  KafkaProducerOptions,
+  Settings,
+  PlannedRecord
+>('kafka-producer', {
+  settings: resolveProducerOptions,
+  initial: () => ({
+    ...createClientState(),
+    producer: null,
+    queues: {},
+    // Counter for round-robin partitioning.
+    turn: 0,
+    begun: 0,
+    isThrough: false,
+    unsettled: 0,
+    acknowledged: 0,
+    measured: 0,
+    early: [],
+  }),
+  persistent: ['begun'],
+  // Generates the workload before the run; handlers read it as `ctx.operations`.
+  operations({ records = 20, keys, startAt = 0, ...pace }, random, { self }): PlannedRecord[] {
+    if (typeof records === 'object') return sortBy(records, ({ at }) => at)
+    const pause = createThinkTimeSampler(pace)
+    let at = startAt
+    return Array.from({ length: records }, (_, index) => ({
+      at: (at += pause(random)),
+      ...(keys && { key: `k${random.int(1, keys)}` }),
+      value: `${self}.${index + 1}`,
+    }))
+  },
+  ready: (state, ctx) =>
+    ctx.options.idempotence
+      ? sendRequest(state, anyBroker, 'id', { type: 'initProducerId' }, ctx)
+      : startSending(state, ctx),
+  answered(state, pending, response, ctx) {
+    if (response.type === 'producerId') {
+      state.producer = response.producer
+      startSending(state, ctx)
+      return
+    }
+    const batch = handleProduceResponse(state, pending, response, ctx)
+    if (batch !== null)
+      reportResults(state, pending.partition, batch.parcels, response, batch.isInDoubt, ctx)
+  },
+  on: {
+    send(state, { key = null, value }, ctx) {
+      if (state.early === null) send(state, key, value, ctx.caller, ctx)
+      else state.early.push({ key, value, caller: ctx.caller })
     },
   },
-)
+  timeout: {
+    next(state, ctx) {
+      const { key = null, value } = ctx.operations[state.begun++] as PlannedRecord
+      send(state, key, value, null, ctx)
+      scheduleNextRecord(state, ctx)
+    },
+    linger: (state, ctx, partition) => drain(state, partition, ctx),
+    measure(state, ctx) {
+      if (state.isThrough && ctx.operations.length > 0) return
+      ctx.measure(
+        `${ctx.options.measure} throughput`,
+        ((state.acknowledged - state.measured) * 1_000_000) / measureInterval,
+      )
+      state.measured = state.acknowledged
+      ctx.after(measureInterval, 'measure')
+    },
+  },
+})
 
 function startSending(state: KafkaProducer, ctx: Ctx<Settings>): void {
   for (const { key, value, caller } of state.early!) send(state, key, value, caller, ctx)

@@ -53,7 +53,8 @@ export interface KafkaTransactionalProducer extends TransactionalSender {
   isThrough: boolean
 }
 
-interface PlannedTransaction {
+/** One operation of a transactional producer. */
+export interface PlannedTransaction {
   /** Delay before the transaction starts, in µs. */
   readonly pause: Micros
   readonly values: readonly string[]
@@ -65,7 +66,8 @@ interface PlannedTransaction {
 export const kafkaTransactionalProducer = defineClient<
   KafkaTransactionalProducer,
   KafkaTransactionalProducerOptions,
-  KafkaTransactionalProducerOptions & TransactionSettings
+  KafkaTransactionalProducerOptions & TransactionSettings,
+  PlannedTransaction
 >('kafka-transactional-producer', {
   settings(options) {
     const parsed = withoutUndefined(
