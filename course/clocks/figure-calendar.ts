@@ -41,7 +41,7 @@ type States<Time> = Record<Person, Calendar<Time>>
 /** A way to decide which of two edits is the later. */
 export interface Ordering<Time> {
   readonly initial: Time
-  readonly onEdit: (time: Time, ctx: Context<Edit<Time>, object, 'edit'>) => Time
+  readonly onEdit: (time: Time, ctx: Context<Edit<Time>>) => Time
   readonly onReceive: (time: Time, received: Time, self: NodeId) => Time
   readonly isObsolete: (edit: Edit<Time>, other: Edit<Time>) => boolean
   /** Without it, figures show no timestamps. */
@@ -80,7 +80,7 @@ function defineCalendar<Time>({ initial, onEdit, onReceive, isObsolete }: Orderi
     state.shown = state.shown.filter((other) => !isObsolete(other, edit))
     if (!state.shown.some((other) => isObsolete(edit, other))) state.shown.push(edit)
   }
-  return defineNode<Calendar<Time>, Edit<Time>, object, 'edit'>('calendar', {
+  return defineNode<Calendar<Time>, Edit<Time>>('calendar', {
     initial: () => ({ time: initial, shown: [], received: [] }),
     persistent: ['time', 'shown', 'received'],
     boot: (_state, ctx) => ctx.after(onDemand, 'edit'),

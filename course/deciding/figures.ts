@@ -7,7 +7,7 @@ type Member = { leads: boolean }
 
 const getTimeout = (name: string) => fiveNames.indexOf(name) * ms(25)
 
-const member = defineNode<Member, { type: 'heartbeat' }, object, 'lead'>('member', {
+const member = defineNode<Member, { type: 'heartbeat' }>('member', {
   initial: () => ({ leads: false }),
   boot: (_state, ctx) => ctx.after(getTimeout(ctx.self), 'lead'),
   on: {

@@ -50,9 +50,9 @@ type Message =
   | { type: 'accept'; n: number; value: string }
   | { type: 'accepted'; n: number; value: string }
 
-type Ctx = Context<Message, object, 'propose'>
+type Ctx = Context<Message>
 
-export const paxos = defineNode<Process, Message, object, 'propose'>('paxos', {
+export const paxos = defineNode<Process, Message>('paxos', {
   initial: () => ({
     promised: 0,
     accepted: null,

@@ -98,10 +98,9 @@ type Message =
   | LogRequest
   | LogResponse
 
-type Timer = 'election' | 'heartbeat'
-type Ctx = Context<Message, object, Timer>
+type Ctx = Context<Message>
 
-export const raft = defineNode<Server, Message, object, Timer>('raft', {
+export const raft = defineNode<Server, Message>('raft', {
   initial: () => ({
     currentTerm: 0,
     votedFor: null,

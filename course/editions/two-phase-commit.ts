@@ -32,7 +32,7 @@ type Message =
   | { type: 'abort' }
   | { type: 'decisionReq' }
 
-type Ctx = Context<Message, object, 'wait'>
+type Ctx = Context<Message>
 
 /**
  * Each process keeps a distributed transaction log ("DT log") on stable storage; nothing else
@@ -50,7 +50,7 @@ interface Participant {
 
 // ---- The coordinator
 
-export const coordinator = defineNode<Coordinator, Message, object, 'wait'>('coordinator', {
+export const coordinator = defineNode<Coordinator, Message>('coordinator', {
   initial: () => ({ log: [], yes: [] }),
   persistent: ['log'],
 
@@ -94,7 +94,7 @@ function decide(coordinator: Coordinator, decision: Decision, ctx: Ctx): void {
 
 // ---- A participant
 
-export const participant = defineNode<Participant, Message, object, 'wait'>('participant', {
+export const participant = defineNode<Participant, Message>('participant', {
   initial: () => ({ log: [] }),
   // A vote is in the log before it is sent.
   // <dt-log>

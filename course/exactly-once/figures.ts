@@ -8,7 +8,7 @@ export type Payment = { shop: { isPaid: boolean }; bank: { booked: number } }
 
 const rent = 25
 
-const shop = defineNode<Payment['shop'], Message, object, 'send'>('shop', {
+const shop = defineNode<Payment['shop'], Message>('shop', {
   initial: () => ({ isPaid: false }),
   boot: (_state, ctx) => ctx.after(0, 'send'),
   on: {

@@ -13,7 +13,7 @@ export type States = { lock: Lock; file: File; ann: object; ben: object }
 
 const leaseTime = ms(40)
 
-const lock = defineNode<Lock, Message, object, 'expire'>('lock', {
+const lock = defineNode<Lock, Message>('lock', {
   initial: () => ({ holder: null, granted: 0 }),
   persistent: ['holder', 'granted'],
   boot(state, ctx) {

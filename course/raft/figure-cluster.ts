@@ -44,7 +44,7 @@ function createWrite(sequence: number): Message {
 }
 
 /** Sends one write to the server that is the key of its timer, without a session. */
-const writer = defineNode<Writer, Message, object, 'write' | 'retry'>('writer', {
+const writer = defineNode<Writer, Message>('writer', {
   client: true,
   initial: () => ({ writes: 0, status: '' }),
   boot(_state, ctx) {

@@ -21,7 +21,7 @@ const allHashes = Array.from({ length: 12 }, (_, hash) => hash)
 const getOwner = (hash: number, nodeCount: number) => `n${(hash % nodeCount) + 1}`
 const listFirstHashes = (id: NodeId) => allHashes.filter((hash) => getOwner(hash, 3) === id)
 
-const shelf = defineNode<Shelf, Move, object, 'join'>('shelf', {
+const shelf = defineNode<Shelf, Move>('shelf', {
   initial: (_options, self) => ({ hashes: listFirstHashes(self) }),
   persistent: ['hashes'],
   boot(_state, ctx) {

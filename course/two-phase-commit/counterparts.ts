@@ -7,7 +7,7 @@ import { type Context, defineNode, ms, type NodeId } from 'lightcone'
 /** The latest record of a log. */
 type Phase = 'empty' | 'start' | 'yes' | 'commit' | 'abort'
 type Message = { type: 'voteReq' | 'yes' | 'no' | 'commit' | 'abort' | 'decisionReq' }
-type Ctx = Context<Message, object, 'wait'>
+type Ctx = Context<Message>
 type Input = Message['type'] | 'boot' | 'timeout' | 'unanimous'
 
 /** The state of the nodes in the starter code, which an answer's fault conditions may read. */
@@ -49,7 +49,7 @@ function defineProcess(kind: string, undecided: Partial<Record<Phase, Transition
     )
   }
   const types = ['voteReq', 'yes', 'no', 'commit', 'abort', 'decisionReq']
-  return defineNode<Process, Message, object, 'wait'>(kind, {
+  return defineNode<Process, Message>(kind, {
     initial: () => ({ log: [], yes: [] }),
     persistent: ['log'],
     boot: (state, ctx) => step(state, 'boot', ctx),

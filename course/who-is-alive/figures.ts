@@ -7,7 +7,7 @@ type States = { ann: { sent: number }; bob: { received: number; suspects: boolea
 
 const timeout = ms(50)
 
-const service = defineNode<States['ann'], Message, object, 'beat'>('service', {
+const service = defineNode<States['ann'], Message>('service', {
   initial: () => ({ sent: 0 }),
   boot: (_state, ctx) => ctx.after(0, 'beat'),
   on: {},
@@ -20,7 +20,7 @@ const service = defineNode<States['ann'], Message, object, 'beat'>('service', {
   },
 })
 
-const watcher = defineNode<States['bob'], Message, object, 'silence'>('watcher', {
+const watcher = defineNode<States['bob'], Message>('watcher', {
   initial: () => ({ received: 0, suspects: false }),
   boot: (_state, ctx) => ctx.after(timeout, 'silence'),
   on: {

@@ -3,9 +3,8 @@ import { defineProgram, ms } from 'lightcone'
 // Read this code. Your answers go at the end.
 
 type Message = { type: 'letter'; name: string }
-type Nothing = Record<never, never>
 
-export const ann = defineProgram<Nothing, Message>('ann', {
+export const ann = defineProgram<object, Message>('ann', {
   initial: () => ({}),
   *run(_state, ctx) {
     ctx.send('ben', { type: 'letter', name: 'A' })
@@ -14,7 +13,7 @@ export const ann = defineProgram<Nothing, Message>('ann', {
   },
 })
 
-export const ben = defineProgram<Nothing, Message>('ben', {
+export const ben = defineProgram<object, Message>('ben', {
   initial: () => ({}),
   *run(_state, ctx) {
     yield* ctx.sleep(ms(5))
@@ -24,7 +23,7 @@ export const ben = defineProgram<Nothing, Message>('ben', {
   },
 })
 
-export const cat = defineProgram<Nothing, Message>('cat', {
+export const cat = defineProgram<object, Message>('cat', {
   initial: () => ({}),
   *run(_state, ctx) {
     yield* ctx.sleep(ms(20))

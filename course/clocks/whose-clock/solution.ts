@@ -21,7 +21,7 @@ export const wall = defineNode<{ colour: string; time: number }, Message>('wall'
 })
 
 /** Paints the wall 10 ms after the start. Her clock is 50 ms ahead. */
-export const anna = defineProgram<Record<never, never>, Message>('anna', {
+export const anna = defineProgram<object, Message>('anna', {
   initial: () => ({}),
   *run(_state, ctx) {
     yield* ctx.sleep(ms(10))
@@ -30,7 +30,7 @@ export const anna = defineProgram<Record<never, never>, Message>('anna', {
 })
 
 /** Paints the wall 30 ms after the start. His clock is right. */
-export const ben = defineProgram<Record<never, never>, Message>('ben', {
+export const ben = defineProgram<object, Message>('ben', {
   initial: () => ({}),
   *run(_state, ctx) {
     yield* ctx.sleep(ms(30))
@@ -39,7 +39,7 @@ export const ben = defineProgram<Record<never, never>, Message>('ben', {
 })
 
 /** Looks at the wall 50 ms after the start. */
-export const carla = defineProgram<Record<never, never>, Message>('carla', {
+export const carla = defineProgram<object, Message>('carla', {
   initial: () => ({}),
   *run(_state, ctx) {
     yield* ctx.sleep(ms(50))

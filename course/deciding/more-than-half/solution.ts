@@ -9,7 +9,7 @@ interface Member {
   leads: boolean
 }
 
-export const member = defineNode<Member, Message, Record<never, never>, 'impatience'>('member', {
+export const member = defineNode<Member, Message>('member', {
   initial: () => ({ votedFor: null, votes: 0, leads: false }),
   boot: (_state, ctx) => ctx.after([ms(1), ms(20)], 'impatience'),
   on: {

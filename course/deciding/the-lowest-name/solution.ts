@@ -8,12 +8,7 @@ export type Message =
 /**
  * Becomes leader after 30 ms without a heartbeat from any member whose name sorts before its own.
  */
-export const member = defineNode<
-  { leads: boolean },
-  Message,
-  Record<never, never>,
-  'beat' | 'silence'
->('member', {
+export const member = defineNode<{ leads: boolean }, Message>('member', {
   initial: () => ({ leads: false }),
   boot(_state, ctx) {
     ctx.after(0, 'beat')

@@ -18,7 +18,7 @@ export const lock = defineNode<{ lentUntil: number }, Message>('lock', {
 })
 
 /** Writes three lines to the file, as long as its lease is valid. */
-export const writer = defineProgram<Record<never, never>, Message>('writer', {
+export const writer = defineProgram<object, Message>('writer', {
   initial: () => ({}),
   *run(_state, ctx) {
     let answer: Message | null = null

@@ -17,7 +17,7 @@ function partitionOf(event: Event): number {
 }
 
 /** Appends each of the events in its options to a partition. */
-export const shop = defineNode<Record<never, never>, Message, { events: Event[] }>('shop', {
+export const shop = defineNode<object, Message, { events: Event[] }>('shop', {
   initial: () => ({}),
   boot(_state, ctx) {
     for (const event of ctx.options.events)

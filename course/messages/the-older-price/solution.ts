@@ -3,7 +3,7 @@ import { defineNode, defineProgram, ms } from 'lightcone'
 export type Message = { type: 'price'; price: number; change: number }
 
 /** An example of a shop. It numbers its price changes: 1, 2, 3. */
-export const shop = defineProgram<Record<never, never>, Message>('shop', {
+export const shop = defineProgram<object, Message>('shop', {
   initial: () => ({}),
   *run(_state, ctx) {
     for (const [index, price] of [20, 30, 10].entries()) {

@@ -18,7 +18,7 @@ export const client = defineProgram<{ givenUp: boolean }, Message>('client', {
   },
 })
 
-export const server = defineNode<Record<never, never>, Message>('server', {
+export const server = defineNode<object, Message>('server', {
   initial: () => ({}),
   on: {
     'are you there?': (_state, _message, ctx) => ctx.reply({ type: 'yes' }),

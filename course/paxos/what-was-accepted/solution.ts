@@ -27,9 +27,9 @@ type Message =
   | { type: 'accept'; n: number; value: string }
   | { type: 'accepted'; n: number; value: string }
 
-type Ctx = Context<Message, object, 'propose'>
+type Ctx = Context<Message>
 
-export const paxos = defineNode<Process, Message, object, 'propose'>('paxos', {
+export const paxos = defineNode<Process, Message>('paxos', {
   initial: () => ({ promised: 0, accepted: null, tried: 0, promises: null }),
   // These reach the disk before any message that depends on them leaves (§2.5).
   persistent: ['promised', 'accepted', 'tried'],

@@ -18,10 +18,9 @@ type Message =
   /** Here only a heartbeat. */
   | { type: 'appendEntries'; term: number }
 
-type Timer = 'election' | 'heartbeat'
-type Ctx = Context<Message, object, Timer>
+type Ctx = Context<Message>
 
-export const raft = defineNode<Server, Message, object, Timer>('raft', {
+export const raft = defineNode<Server, Message>('raft', {
   initial: () => ({ currentTerm: 0, votedFor: null, role: 'follower', votes: [] }),
   persistent: ['currentTerm', 'votedFor'],
   boot: (_server, ctx) => resetElectionTimer(ctx),

@@ -21,7 +21,7 @@ type Timer = 'election' | 'write' | 'heartbeat'
 export interface Cue {
   readonly by: NodeId
   readonly timer: Timer
-  readonly act: (server: DirectedServer, ctx: Context<Message, object, Timer>) => void
+  readonly act: (server: DirectedServer, ctx: Context<Message>) => void
 }
 
 /** Cues follow each other at this interval, which is more than a round trip. */
@@ -98,7 +98,7 @@ function createRequest(
 
 /** @param size The number of servers in the cluster. */
 export function createDirectedServer(cues: readonly Cue[], size: number): NodeSpec {
-  const awaitCue = (ctx: Context<Message, object, Timer>, first: number) => {
+  const awaitCue = (ctx: Context<Message>, first: number) => {
     const index = cues.findIndex(({ by }, position) => position >= first && by === ctx.self)
     if (index >= 0) ctx.after((index + 1 - first) * cueInterval, cues[index]!.timer)
   }
@@ -107,7 +107,7 @@ export function createDirectedServer(cues: readonly Cue[], size: number): NodeSp
     cues[count - 1]!.act(server, ctx)
     awaitCue(ctx, count)
   }
-  return defineNode<DirectedServer, Message, object, Timer>('raft', {
+  return defineNode<DirectedServer, Message>('raft', {
     initial: () => ({
       role: 'follower',
       currentTerm: 0,

@@ -29,7 +29,7 @@ type Message =
   | { type: 'appendEntries'; term: number; entries: Entry[] }
   | { type: 'appendEntriesResult'; term: number; success: boolean; matchIndex: number }
 
-export const raft = defineNode<Server, Message, object, 'election'>('raft', {
+export const raft = defineNode<Server, Message>('raft', {
   initial: () => ({ currentTerm: 0, votedFor: null, log: [] }),
   boot: (_server, ctx) => resetElectionTimer(ctx),
 
@@ -91,6 +91,6 @@ function isUpToDate({ log }: Server, lastLogIndex: number, lastLogTerm: number):
 }
 
 /** Randomized, so that votes are rarely split (§5.2). */
-function resetElectionTimer(ctx: Context<Message, object, 'election'>): void {
+function resetElectionTimer(ctx: Context<Message>): void {
   ctx.after([ms(150), ms(300)], 'election')
 }

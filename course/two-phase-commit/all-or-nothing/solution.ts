@@ -14,7 +14,7 @@ type Message =
   | { type: 'abort' }
   | { type: 'decisionReq' }
 
-type Ctx = Context<Message, object, 'wait'>
+type Ctx = Context<Message>
 
 /** The log is on stable storage; nothing else survives a crash. */
 interface Coordinator {
@@ -23,7 +23,7 @@ interface Coordinator {
   yes: NodeId[]
 }
 
-export const coordinator = defineNode<Coordinator, Message, object, 'wait'>('coordinator', {
+export const coordinator = defineNode<Coordinator, Message>('coordinator', {
   initial: () => ({ log: [], yes: [] }),
   persistent: ['log'],
 

@@ -14,14 +14,14 @@ type Message =
   | { type: 'abort' }
   | { type: 'decisionReq' }
 
-type Ctx = Context<Message, object, 'wait'>
+type Ctx = Context<Message>
 
 /** The log is on stable storage; nothing else survives a crash. */
 interface Participant {
   log: ('yes' | Decision)[]
 }
 
-export const participant = defineNode<Participant, Message, object, 'wait'>('participant', {
+export const participant = defineNode<Participant, Message>('participant', {
   initial: () => ({ log: [] }),
   // A vote is in the log before it is sent.
   persistent: ['log'],

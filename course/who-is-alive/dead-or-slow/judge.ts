@@ -3,7 +3,7 @@ import { breakIt } from 'lightcone/course'
 import { allowOnly } from '../../fault-rules.ts'
 import { heart, trustsInTime } from '../suspicions.ts'
 
-const watcher = defineNode<{ suspects: boolean }, { type: 'beat' }, object, 'silence'>('watcher', {
+const watcher = defineNode<{ suspects: boolean }, { type: 'beat' }>('watcher', {
   initial: () => ({ suspects: false }),
   boot: (_state, ctx) => ctx.after(ms(30), 'silence'),
   on: {

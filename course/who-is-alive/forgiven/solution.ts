@@ -5,12 +5,7 @@ import { defineNode, eventually, ms } from 'lightcone'
 export type Message = { type: 'beat' }
 
 /** Each member sends a heartbeat every 10 ms, and suspects a peer after 30 ms of silence. */
-export const member = defineNode<
-  { suspects: string[] },
-  Message,
-  Record<never, never>,
-  'beat' | 'silence'
->('member', {
+export const member = defineNode<{ suspects: string[] }, Message>('member', {
   initial: () => ({ suspects: [] }),
   boot(_state, ctx) {
     ctx.after(ms(10), 'beat')

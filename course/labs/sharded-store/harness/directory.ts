@@ -20,41 +20,37 @@ interface Directory {
   waiting: Caller | null
 }
 
-type Ctx = Context<DirectoryMessage, Record<never, never>, 'repeat'>
+type Ctx = Context<DirectoryMessage>
 
-export const directory = defineNode<Directory, DirectoryMessage, Record<never, never>, 'repeat'>(
-  'lab-directory',
-  {
-    client: true,
-    initial: () => ({ view: null, unready: [], except: [], waiting: null }),
-    on: {
-      publish(state, { view, except }, ctx) {
-        if (ctx.from !== 'tester') return
-        if (view.number !== state.view?.number)
-          state.unready = [...new Set([...view.previous, ...view.members])]
-        state.view = view
-        state.except = except
-        sendView(state, ctx)
-      },
-      ready(state, { number }, ctx) {
-        const { view } = state
-        if (view === null || number !== view.number || !state.unready.includes(ctx.from)) return
-        state.unready = state.unready.filter((server) => server !== ctx.from)
-        if (state.unready.length > 0) return
-        for (const server of view.previous)
-          if (!view.members.includes(server)) ctx.removeNode(server)
-        if (state.waiting !== null) ctx.replyTo(state.waiting, { type: 'status', unready: [] })
-        state.waiting = null
-      },
-      awaitReady(state, _message, ctx) {
-        if (state.unready.length === 0) ctx.reply({ type: 'status', unready: [] })
-        else if (ctx.from === 'tester') state.waiting = ctx.caller
-      },
-      inspect: (state, _message, ctx) => ctx.reply({ type: 'status', unready: state.unready }),
+export const directory = defineNode<Directory, DirectoryMessage>('lab-directory', {
+  client: true,
+  initial: () => ({ view: null, unready: [], except: [], waiting: null }),
+  on: {
+    publish(state, { view, except }, ctx) {
+      if (ctx.from !== 'tester') return
+      if (view.number !== state.view?.number)
+        state.unready = [...new Set([...view.previous, ...view.members])]
+      state.view = view
+      state.except = except
+      sendView(state, ctx)
     },
-    timeout: { repeat: sendView },
+    ready(state, { number }, ctx) {
+      const { view } = state
+      if (view === null || number !== view.number || !state.unready.includes(ctx.from)) return
+      state.unready = state.unready.filter((server) => server !== ctx.from)
+      if (state.unready.length > 0) return
+      for (const server of view.previous) if (!view.members.includes(server)) ctx.removeNode(server)
+      if (state.waiting !== null) ctx.replyTo(state.waiting, { type: 'status', unready: [] })
+      state.waiting = null
+    },
+    awaitReady(state, _message, ctx) {
+      if (state.unready.length === 0) ctx.reply({ type: 'status', unready: [] })
+      else if (ctx.from === 'tester') state.waiting = ctx.caller
+    },
+    inspect: (state, _message, ctx) => ctx.reply({ type: 'status', unready: state.unready }),
   },
-)
+  timeout: { repeat: sendView },
+})
 
 function sendView({ view, unready, except }: Directory, ctx: Ctx): void {
   if (view === null || unready.length === 0) return

@@ -28,19 +28,12 @@ interface Coordinator extends Log {
   unacknowledged: Map<string, NodeId[]>
 }
 
-type Timer = 'giveUp' | 'resend'
-type Ctx = Context<Message, Record<never, never>, Timer, 'synced'>
+type Ctx = Context<Message>
 
 const voteTimeout = ms(300)
 const resendInterval = ms(200)
 
-export const coordinatorNode = defineNode<
-  Coordinator,
-  Message,
-  Record<never, never>,
-  Timer,
-  'synced'
->('coordinator', {
+export const coordinatorNode = defineNode<Coordinator, Message>('coordinator', {
   initial: () => ({ held: [], requests: new Map(), polls: new Map(), unacknowledged: new Map() }),
   boot(state, ctx) {
     // <recover>

@@ -28,74 +28,71 @@ interface Coordinator {
   rounds: Record<string, Round>
 }
 
-type Ctx = Context<Message, Record<never, never>, 'retry'>
+type Ctx = Context<Message>
 
 const retryInterval = ms(120)
 const prepareAttempts = 4
 /** Ids have a fixed width, so that an older transaction sorts before a younger one. */
 const idDigits = 8
 
-export const coordinatorNode = defineNode<Coordinator, Message, Record<never, never>, 'retry'>(
-  'coordinator',
-  {
-    initial: () => ({ transactionCount: 0, requests: {}, records: {}, rounds: {} }),
-    // <coordinator-storage>
-    persistent: ['transactionCount', 'requests', 'records'],
-    // </coordinator-storage>
-    boot(state, ctx) {
-      // <recover>
-      for (const transaction of Object.keys(state.records)) startRound(state, ctx, transaction)
-      // </recover>
+export const coordinatorNode = defineNode<Coordinator, Message>('coordinator', {
+  initial: () => ({ transactionCount: 0, requests: {}, records: {}, rounds: {} }),
+  // <coordinator-storage>
+  persistent: ['transactionCount', 'requests', 'records'],
+  // </coordinator-storage>
+  boot(state, ctx) {
+    // <recover>
+    for (const transaction of Object.keys(state.records)) startRound(state, ctx, transaction)
+    // </recover>
+  },
+  on: {
+    begin(state, { request, work }, ctx) {
+      // <begin>
+      if (request <= (state.requests[ctx.from] ?? 0)) return
+      // </begin>
+      state.requests[ctx.from] = request
+      const transaction = `t${String(++state.transactionCount).padStart(idDigits, '0')}`
+      state.records[transaction] = { caller: ctx.caller, work, phase: 'voting' }
+      startRound(state, ctx, transaction)
     },
-    on: {
-      begin(state, { request, work }, ctx) {
-        // <begin>
-        if (request <= (state.requests[ctx.from] ?? 0)) return
-        // </begin>
-        state.requests[ctx.from] = request
-        const transaction = `t${String(++state.transactionCount).padStart(idDigits, '0')}`
-        state.records[transaction] = { caller: ctx.caller, work, phase: 'voting' }
-        startRound(state, ctx, transaction)
-      },
-      vote(state, { transaction, vote, result }, ctx) {
-        const round = state.rounds[transaction]
-        if (round === undefined || state.records[transaction]?.phase !== 'voting') return
-        round.results[ctx.from] = result
-        // <count-vote>
-        if (vote === 'no') return decide(state, ctx, transaction, 'abort')
-        round.missing = round.missing.filter((id) => id !== ctx.from)
-        if (round.missing.length === 0) decide(state, ctx, transaction, 'commit')
-        // </count-vote>
-      },
-      ack(state, { transaction }, ctx) {
-        if (state.records[transaction]?.phase !== 'aborting') return
-        const round = state.rounds[transaction]!
-        // <count-ack>
-        round.missing = round.missing.filter((id) => id !== ctx.from)
-        // </count-ack>
-        if (round.missing.length === 0) forget(state, ctx, transaction)
-      },
-      query(state, { transaction }, ctx) {
-        // <answer-query>
-        const phase = state.records[transaction]?.phase
-        if (phase === 'voting') return
-        const decision = phase === 'aborting' ? 'abort' : 'commit'
-        // </answer-query>
-        ctx.reply({ type: 'decision', transaction, decision })
-      },
+    vote(state, { transaction, vote, result }, ctx) {
+      const round = state.rounds[transaction]
+      if (round === undefined || state.records[transaction]?.phase !== 'voting') return
+      round.results[ctx.from] = result
+      // <count-vote>
+      if (vote === 'no') return decide(state, ctx, transaction, 'abort')
+      round.missing = round.missing.filter((id) => id !== ctx.from)
+      if (round.missing.length === 0) decide(state, ctx, transaction, 'commit')
+      // </count-vote>
     },
-    timeout: {
-      retry(state, ctx, transaction) {
-        // <retry>
-        const isVoting = state.records[transaction]!.phase === 'voting'
-        if (isVoting && state.rounds[transaction]!.attempts === prepareAttempts)
-          decide(state, ctx, transaction, 'abort')
-        else sendRequests(state, ctx, transaction)
-        // </retry>
-      },
+    ack(state, { transaction }, ctx) {
+      if (state.records[transaction]?.phase !== 'aborting') return
+      const round = state.rounds[transaction]!
+      // <count-ack>
+      round.missing = round.missing.filter((id) => id !== ctx.from)
+      // </count-ack>
+      if (round.missing.length === 0) forget(state, ctx, transaction)
+    },
+    query(state, { transaction }, ctx) {
+      // <answer-query>
+      const phase = state.records[transaction]?.phase
+      if (phase === 'voting') return
+      const decision = phase === 'aborting' ? 'abort' : 'commit'
+      // </answer-query>
+      ctx.reply({ type: 'decision', transaction, decision })
     },
   },
-)
+  timeout: {
+    retry(state, ctx, transaction) {
+      // <retry>
+      const isVoting = state.records[transaction]!.phase === 'voting'
+      if (isVoting && state.rounds[transaction]!.attempts === prepareAttempts)
+        decide(state, ctx, transaction, 'abort')
+      else sendRequests(state, ctx, transaction)
+      // </retry>
+    },
+  },
+})
 
 function startRound(state: Coordinator, ctx: Ctx, transaction: string): void {
   const missing = Object.keys(state.records[transaction]!.work)
