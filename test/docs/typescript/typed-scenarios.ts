@@ -1,4 +1,4 @@
-// Only the compiler reads this file: see `types.test.ts`. Its exports must fit a declaration file.
+// Only the compiler reads this file, in `typescript.test.ts`. It also declares the exports.
 import * as fc from 'fast-check'
 import {
   at,

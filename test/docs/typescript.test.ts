@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { basename, join, resolve } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { builtPackage } from '../cli/built-package.ts'
-import { entryPoints } from './entry-points.ts'
+import { entryPoints } from '../entries/entry-points.ts'
 
 const compilerOptions = {
   module: 'nodenext',
@@ -57,7 +57,7 @@ function compile(
 }
 
 /** The source of a module that exports a scenario for each kind of node and each workload. */
-async function writeScenariosOfEntry(file: string): Promise<string> {
+async function generateScenarios(file: string): Promise<string> {
   const name = basename(file, '.ts')
   const nodes = Object.entries(await import(file)).flatMap(([key, value]) => {
     if (typeof value !== 'function') return []
@@ -91,14 +91,14 @@ it.for([true, false])(
       noUncheckedIndexedAccess: isStrictest,
       exactOptionalPropertyTypes: isStrictest,
     }
-    expect(compile((folder) => copyTypeScript('test/entries/types', folder), options)).toBe('')
+    expect(compile((folder) => copyTypeScript('test/docs/typescript', folder), options)).toBe('')
   },
 )
 
 it('a scenario of any shipped node, cluster or workload can be exported', {
   tags: 'slow',
 }, async () => {
-  const sources = await Promise.all(entryPoints.map(writeScenariosOfEntry))
+  const sources = await Promise.all(entryPoints.map(generateScenarios))
   expect(sources.join('\n').match(/^export/gm)!.length).toBeGreaterThan(100)
   const errors = compile((folder) => {
     for (const [index, source] of sources.entries())
