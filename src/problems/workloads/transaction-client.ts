@@ -115,7 +115,7 @@ const definition = defineProgram<
  * A client that runs transactions one at a time, without retries. An abort is recorded as a failed
  * operation.
  */
-export const transactionClient = withOptionChecks(
+export const transactionClient: TransactionClientFactory = withOptionChecks(
   definition,
   'transactionClient()',
   {
