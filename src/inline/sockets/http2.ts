@@ -14,6 +14,7 @@ import { preface } from '../../simulator/trace/wire/http2.ts'
 import { type VirtualFunction, wrapFunctions } from '../globals/wrappers.ts'
 import { findCurrentNode } from '../run/incarnation.ts'
 import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
+import { guardOptions } from './option-guards.ts'
 import { SocketHandle } from './socket-handle.ts'
 
 /** An `import` would also evaluate the module's lazy exports. */
@@ -103,9 +104,13 @@ function redefineConnect(): void {
 export function wrapHttp2(): void {
   if (!isWrapped) redefineConnect()
   isWrapped = true
-  wrapFunctions(realModule, 'http2.', {
-    connect: (_, args: Parameters<Http2Module['connect']>) => getHttp2().connect(...args),
-    createServer: (_, args: unknown[]) => getHttp2().createServer(...args),
-    createSecureServer,
-  })
+  wrapFunctions(
+    realModule,
+    'http2.',
+    guardOptions('http2.', {
+      connect: (_, args: Parameters<Http2Module['connect']>) => getHttp2().connect(...args),
+      createServer: (_, args: unknown[]) => getHttp2().createServer(...args),
+      createSecureServer,
+    }),
+  )
 }

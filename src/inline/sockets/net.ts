@@ -5,7 +5,11 @@ import type { Server as HttpServer } from 'node:http'
 import net, { type Server, type Socket } from 'node:net'
 import { libraryRequire } from '../../compiler/files.ts'
 import { describeSocketTimeout } from '../../programs/describe/socket-activity.ts'
-import { findNodeByAddress, resolveHostname } from '../../programs/sockets/addresses.ts'
+import {
+  findNodeByAddress,
+  resolveHostname,
+  selectFamily,
+} from '../../programs/sockets/addresses.ts'
 import type { Endpoint } from '../../programs/sockets/endpoint.ts'
 import { noteUnknownHost } from '../../programs/sockets/host-usage.ts'
 import { sharesLocalhost } from '../../programs/sockets/port-owners.ts'
@@ -27,6 +31,7 @@ import { type Incarnation, importOrderAdvice } from '../run/incarnation.ts'
 import { getCurrentOwner, ignoreLeaks } from '../run/ownership.ts'
 import { isolateGrpcStateOnce } from './grpc-state.ts'
 import { getPorts } from './node-network.ts'
+import { guardOptions } from './option-guards.ts'
 import { watchConnection } from './server-timeouts.ts'
 import { createAddressGetter, idleTimers, SocketHandle } from './socket-handle.ts'
 
@@ -40,8 +45,9 @@ type LookupCallback = (error: Error | null, ...results: unknown[]) => void
 
 function lookUp(node: Incarnation, hostname: string, options: unknown, done: LookupCallback): void {
   if (node.run.isDiscovery) return
-  const address = resolveHostname(node.instance, hostname)
-  if (address === null) noteUnknownHost(node.instance, hostname)
+  const resolved = resolveHostname(node.instance, hostname)
+  if (resolved === null) noteUnknownHost(node.instance, hostname)
+  const address = resolved && selectFamily(hostname, resolved, options)
   const found = { address, family: net.isIP(address ?? '') }
   node.scheduleWork(
     { name: 'dns.lookup', subject: String(hostname) },
@@ -112,6 +118,12 @@ const connect: VirtualFunction = (node, args: unknown[], _, socket: Socket) => {
       node.setTimer('socket', lookupLatency, () => socket.destroy(cause))
       return
     }
+    const { localAddress } = options
+    if (localAddress && findNodeByAddress(instance, localAddress) !== instance.id) {
+      const cause = createSocketError('EADDRNOTAVAIL', 'bind', { address: localAddress })
+      node.setTimer('socket', lookupLatency, () => socket.destroy(cause))
+      return
+    }
     const ports = getPorts(node)
     const from = options.localPort || ports.tcp.allocatePort()
     handle.attach(ports.connect(peer, remote, from, options.isSecure), from, remote)
@@ -160,6 +172,7 @@ const setIdleTimeout: VirtualFunction = (
 interface ServerFields {
   _connections: number
   readonly allowHalfOpen: boolean
+  readonly highWaterMark: number
   readonly pauseOnConnect: boolean
   readonly keepAlive: boolean
   /** In seconds. */
@@ -179,7 +192,8 @@ function accept(
     server.emit('drop', { remoteAddress: from.address, remotePort: from.port })
     return
   }
-  const socket = new net.Socket({ allowHalfOpen: server.allowHalfOpen })
+  const { allowHalfOpen, highWaterMark } = server
+  const socket = new net.Socket({ allowHalfOpen, highWaterMark } as net.SocketConstructorOpts)
   const handle = new SocketHandle(node, Object.assign(socket, { server, _server: server }))
   handle.setKeepAlive(server.keepAlive, server.keepAliveInitialDelay)
   handle.attach(endpoint, port, from)
@@ -228,8 +242,16 @@ const listen: VirtualFunction = (node, args: unknown[], _, server: Server & Serv
 const serverOwners = new WeakMap<Server, Incarnation>()
 
 export function wrapNet(): void {
-  wrapFunctions(net.Socket.prototype, 'socket.', { connect, setTimeout: setIdleTimeout })
-  wrapFunctions(net.Server.prototype, 'server.', { listen })
+  wrapFunctions(
+    net.Socket.prototype,
+    'socket.',
+    guardOptions('net.Socket#', {
+      connect,
+      setTimeout: setIdleTimeout,
+      setKeepAlive: (_node, _args, callOriginal) => callOriginal(),
+    }),
+  )
+  wrapFunctions(net.Server.prototype, 'server.', guardOptions('net.Server#', { listen }))
   wrapFunctions(tls, 'tls.', {
     connect: (_, args: unknown[]) => connectSecurely(net.connect as () => Socket, args),
   })

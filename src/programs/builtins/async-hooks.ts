@@ -44,13 +44,24 @@ export class AsyncResource {
 
 export class AsyncLocalStorage {
   static bind = AsyncResource.bind
+  readonly #defaultValue: unknown
+  readonly #name: string
+
+  constructor({ defaultValue, name = '' }: { defaultValue?: unknown; name?: string } = {}) {
+    this.#defaultValue = defaultValue
+    this.#name = String(name)
+  }
+
+  get name(): string {
+    return this.#name
+  }
 
   static snapshot(): AnyFunction {
     return AsyncResource.bind((body: AnyFunction, ...args: never[]) => body(...args))
   }
 
   getStore(): unknown {
-    return jobs.context?.get(this)
+    return jobs.context?.has(this) ? jobs.context.get(this) : this.#defaultValue
   }
 
   run(store: unknown, body: AnyFunction, ...args: unknown[]): unknown {
@@ -66,6 +77,8 @@ export class AsyncLocalStorage {
   }
 
   disable(): void {
-    this.enterWith(undefined)
+    const context = new Map(jobs.context)
+    context.delete(this)
+    jobs.context = context
   }
 }

@@ -27,6 +27,7 @@ import { createGlobal } from './globals.ts'
 import { refuseMember, refuseMissingMethods, SKIP_ADVICE } from './missing-members.ts'
 import { BUILTIN_SPECS, type Exports } from './module-specs.ts'
 import { refuseNewerMembers } from './newer-members.ts'
+import { guardOptions } from './option-guards.ts'
 import { getPerformance } from './performance.ts'
 import { getNodeVersion, getProcess, processPrototype } from './process.ts'
 import { getConsole } from './standard-streams.ts'
@@ -60,6 +61,7 @@ function createTemplate(name: string): Exports {
   const realModule = loadRealModule(name)
   const exports: Exports = { ...overrides?.(realModule) }
   allowNewOnFactories(exports, realModule)
+  guardOptions(`${name}.`, exports)
   for (const key of Object.getOwnPropertyNames(realModule)) {
     if (key in exports || PER_PROCESS_MEMBERS.test(key)) continue
     const { enumerable, get } = Object.getOwnPropertyDescriptor(realModule, key)!
@@ -74,8 +76,11 @@ function createTemplate(name: string): Exports {
   return share({ ...exports })
 }
 
-/** Must run before any program, which can get an instance without importing its module. */
-function refuseMissingClassMethods(): void {
+/**
+ * Makes the emulated classes refuse the methods and options that they lack. Must run before any
+ * program, which can get an instance without importing its module.
+ */
+function completeClasses(): void {
   for (const name of [
     'async_hooks',
     'buffer',
@@ -85,14 +90,21 @@ function refuseMissingClassMethods(): void {
     'dns/promises',
     'fs',
     'http',
+    'https',
     'net',
+    'perf_hooks',
+    'readline',
     'tls',
+    'vm',
+    'worker_threads',
   ]) {
     const realModule = loadRealModule(name)
-    for (const [key, member] of Object.entries(BUILTIN_SPECS[name]!.overrides!(realModule))) {
-      const realClass = member?.prototype && realModule[key]
-      if (realClass?.prototype)
-        refuseMissingMethods(`${name}.${key}#`, member.prototype, realClass.prototype)
+    const exports = BUILTIN_SPECS[name]!.overrides!(realModule)
+    guardOptions(`${name}.`, { ...exports })
+    for (const [key, member] of Object.entries(exports)) {
+      let real = member?.prototype && Object(realModule[key]).prototype
+      for (; real; real = Object.getPrototypeOf(real))
+        refuseMissingMethods(`${name}.${key}#`, member.prototype, real)
     }
   }
 }
@@ -167,7 +179,8 @@ const CUSTOM_BUILTINS: Record<string, (name: string) => unknown> = {
 installStreamAdapters()
 Object.assign(processPrototype, { getBuiltinModule: loadBuiltin })
 refuseMissingMethods('stream.', stream, loadRealModule('stream'))
-refuseMissingClassMethods()
+guardOptions('stream.Duplex.', stream.Duplex)
+completeClasses()
 refuseNewerMembers()
 
 // These objects are shared by all processes, so a program's changes to them must be tracked.

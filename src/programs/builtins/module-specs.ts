@@ -1,7 +1,9 @@
 // Says which members of each built-in module are emulated, and which are passed through.
 
+import { win32 } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import util from 'node:util'
+import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { crypto, PURE_CRYPTO_EXPORTS } from '../crypto/crypto.ts'
 import { currentProcess, perProcess, unsupported } from '../emulated-process.ts'
 import { fileConstants } from '../files/file-constants.ts'
@@ -82,6 +84,16 @@ function warnOfIgnoredHooks(feature: string): void {
     `called ${feature}, whose hooks do not run here. If they do more than tracing or compiling TypeScript, use the option modules.`,
   )
 }
+
+const windowsPath = {
+  ...win32,
+  posix: path,
+  // The first call loads a library that draws random placeholders, which no result contains.
+  matchesGlob: (file: string, pattern: string) =>
+    withoutDeterminismGuard(() => win32.matchesGlob(file, pattern)),
+}
+path.win32 = windowsPath
+windowsPath.win32 = windowsPath
 
 const inspector: BuiltinSpec = { overrides: () => ({ url() {}, close() {} }) }
 const debuglog = () => Object.assign(() => {}, { enabled: false })
@@ -195,7 +207,7 @@ export const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
   os: { overrides: () => os },
   path: { overrides: () => path },
   'path/posix': { overrides: () => path },
-  'path/win32': { overrides: (realModule) => ({ ...realModule, posix: path }) },
+  'path/win32': { overrides: () => windowsPath },
   perf_hooks: { overrides: () => perfHooks, pure: /^createHistogram$/ },
   punycode: { overrides: (realModule) => realModule },
   querystring: PASS_THROUGH,

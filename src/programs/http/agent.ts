@@ -6,6 +6,9 @@ import type { SocketOptions } from '../sockets/socket-options.ts'
 
 interface AgentOptions extends SocketOptions {
   readonly keepAliveMsecs?: number
+  readonly agentKeepAliveTimeoutBuffer?: number
+  readonly defaultPort?: number
+  readonly protocol?: string
   readonly maxSockets?: number
   readonly maxTotalSockets?: number
   readonly maxFreeSockets?: number
@@ -67,8 +70,9 @@ export class Agent extends EventEmitter {
   maxFreeSockets: number
   scheduling: 'fifo' | 'lifo'
   totalSocketCount = 0
-  defaultPort = 80
-  protocol = 'http:'
+  agentKeepAliveTimeoutBuffer: number
+  defaultPort: number
+  protocol: string
   declare sockets: Lists<Socket>
   declare freeSockets: Lists<Socket>
   declare requests: Lists<AgentRequest>
@@ -87,6 +91,10 @@ export class Agent extends EventEmitter {
     this.maxTotalSockets = options?.maxTotalSockets || Infinity
     this.maxFreeSockets = options?.maxFreeSockets || 256
     this.scheduling = options?.scheduling ?? 'lifo'
+    const buffer = options?.agentKeepAliveTimeoutBuffer ?? -1
+    this.agentKeepAliveTimeoutBuffer = Number.isFinite(buffer) && buffer >= 0 ? buffer : 1_000
+    this.defaultPort = options?.defaultPort || 80
+    this.protocol = options?.protocol || 'http:'
     // Not enumerable, or `expose` would copy every connection of an agent in a node's state.
     for (const key of ['sockets', 'freeSockets', 'requests'])
       Object.defineProperty(this, key, {
@@ -143,14 +151,15 @@ export class Agent extends EventEmitter {
   }
 
   /**
-   * Returns whether to keep a socket. It times out one second before the server's advertised
-   * keep-alive timeout.
+   * Returns whether to keep a socket. It times out `agentKeepAliveTimeoutBuffer` before the
+   * server's advertised keep-alive timeout.
    */
   keepSocketAlive(socket: Socket): boolean {
-    const timeout = Math.min(this.options.timeout ?? 0, socket._keepAliveMs - 1_000)
+    const buffer = this.agentKeepAliveTimeoutBuffer
+    const timeout = Math.min(this.options.timeout ?? 0, socket._keepAliveMs - buffer)
     socket.unref()
     if (timeout >= 0 && timeout !== socket.timeout) socket.setTimeout(timeout)
-    return socket._keepAliveMs > 1_000
+    return socket._keepAliveMs > buffer
   }
 
   reuseSocket(socket: Socket, request: AgentRequest): void {

@@ -49,7 +49,13 @@ const DECODERS = new Map([
   ['x-gzip', 'Gunzip'],
   ['deflate', 'Inflate'],
   ['br', 'BrotliDecompress'],
+  ['zstd', 'ZstdDecompress'],
 ])
+
+const FLUSH_MODES: Readonly<Record<string, number>> = {
+  BrotliDecompress: constants.BROTLI_OPERATION_FLUSH,
+  ZstdDecompress: constants.ZSTD_e_flush,
+}
 
 /** `fetch`, over the simulated `http`. */
 export function fetch(input: string | URL | Request, options?: RequestOptions): Promise<Response> {
@@ -124,8 +130,7 @@ function decodeBody(head: ResponseHead, body: Content): Content {
   if (className === undefined || (isBuffered(body) && body.length === 0)) return body
   const source = stream.Readable.from(body!, { objectMode: false })
   // Node.js accepts compressed data that ends early.
-  const finishFlush =
-    className === 'BrotliDecompress' ? constants.BROTLI_OPERATION_FLUSH : constants.Z_SYNC_FLUSH
+  const finishFlush = FLUSH_MODES[className] ?? constants.Z_SYNC_FLUSH
   const decoder = createCodecStream(className, { finishFlush })
   const decoded = new stream.PassThrough()
   source.on('error', (error) => decoded.destroy(error))

@@ -7,8 +7,8 @@ import { ClientRequest, normalizeOptions } from './client-request.ts'
 import { HttpServer } from './server.ts'
 
 export class HttpsAgent extends Agent {
-  override defaultPort = 443
-  override protocol = 'https:'
+  override defaultPort = this.options.defaultPort ?? 443
+  override protocol = this.options.protocol ?? 'https:'
 
   override createConnection(options: SocketOptions): Socket {
     return connectSecurely(connect, [options])
@@ -30,7 +30,8 @@ export const getHttpsModule = perProcess(() => ({
 /** `https.request`. */
 export function requestSecurely(...args: unknown[]): ClientRequest {
   const { globalAgent: _defaultAgent } = getHttpsModule()
-  const options = { defaultPort: 443, ...normalizeOptions(args[0], args[1]), _defaultAgent }
+  const options = { ...normalizeOptions(args[0], args[1]), _defaultAgent }
+  options.defaultPort ||= (options.agent || _defaultAgent).options?.defaultPort ?? 443
   // Without a protocol, agent-base would look for a frame of `node:https` in the stack.
   options.protocol ||= 'https:'
   return new ClientRequest(options, args.findLast(Boolean))

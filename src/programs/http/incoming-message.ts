@@ -37,7 +37,7 @@ export class IncomingMessage extends stream.Readable {
   #removeCloseListener: (() => void) | null = null
 
   constructor(socket: Socket) {
-    super()
+    super({ highWaterMark: socket?.readableHighWaterMark })
     this.socket = socket
     // As in Node.js, the stream does not read ahead until it is consumed.
     getReadableState(this).readingMore = true

@@ -19,6 +19,8 @@ type Listener = (request: IncomingMessage, response: ServerResponse) => void
 
 interface ServerOptions {
   readonly keepAliveTimeout?: number
+  readonly keepAliveTimeoutBuffer?: number
+  readonly shouldUpgradeCallback?: (request: IncomingMessage) => boolean
   readonly headersTimeout?: number
   readonly requestTimeout?: number
   readonly connectionsCheckingInterval?: number
@@ -34,6 +36,8 @@ export class HttpServer extends Server {
   maxRequestsPerSocket = 0
   httpAllowHalfOpen = false
   keepAliveTimeout: number
+  /** An idle connection stays open this much longer than the timeout that it advertises. */
+  keepAliveTimeoutBuffer: number
   headersTimeout: number
   requestTimeout: number
   readonly _options: ServerOptions
@@ -47,6 +51,8 @@ export class HttpServer extends Server {
     const options: ServerOptions = { ...optionsOrListener }
     this._options = options
     this.keepAliveTimeout = options.keepAliveTimeout ?? 5_000
+    this.keepAliveTimeoutBuffer = options.keepAliveTimeoutBuffer ?? 1_000
+    if (options.shouldUpgradeCallback) this.shouldUpgradeCallback = options.shouldUpgradeCallback
     this.requestTimeout = options.requestTimeout ?? 300_000
     this.headersTimeout = options.headersTimeout ?? Math.min(60_000, this.requestTimeout)
     for (const target of [optionsOrListener, listener])
@@ -59,6 +65,10 @@ export class HttpServer extends Server {
   setTimeout(delay: number, callback?: () => void): this {
     this.timeout = delay
     return callback ? this.on('timeout', callback) : this
+  }
+
+  shouldUpgradeCallback(_request: IncomingMessage): boolean {
+    return this.listenerCount('upgrade') > 0
   }
 
   closeAllConnections(): void {
@@ -119,8 +129,7 @@ function serveConnection(
     if (!response.shouldKeepAlive) socket.end(() => socket.destroy())
     else if (responses.length > 0) responses[0]!.assignSocket(socket)
     else if (server.keepAliveTimeout > 0) {
-      // Node.js waits one second longer than the timeout that it advertises.
-      socket.setTimeout?.(server.keepAliveTimeout + 1_000)
+      socket.setTimeout?.(server.keepAliveTimeout + server.keepAliveTimeoutBuffer)
       isKeptAlive = true
     }
   }
@@ -184,7 +193,7 @@ function serveConnection(
     isKeptAlive = false
     request = applyHead(new (server._options.IncomingMessage ?? IncomingMessage)(socket), head)
     if (head.method === 'CONNECT') handOver('connect', request)
-    else if (head.fields.upgrades && server.listenerCount('upgrade') > 0)
+    else if (head.fields.upgrades && server.shouldUpgradeCallback(request))
       handOver('upgrade', request)
     else {
       const response = new (server._options.ServerResponse ?? ServerResponse)(request)

@@ -43,6 +43,17 @@ export function resolveHostname(host: NodeInstance, name: string): string | null
   return isIP(name) === 0 ? null : name
 }
 
+/**
+ * Returns what `dns.lookup` finds for a name that has resolved to `address`. Of all names, only
+ * `localhost` has an IPv6 address.
+ * @param options the options of `dns.lookup`, or only the family
+ */
+export function selectFamily(name: string, address: string, options: unknown): string | null {
+  const family = Object(options).family ?? options
+  if ((family !== 6 && family !== 'IPv6') || isIP(name) !== 0) return address
+  return address === loopback ? '::1' : null
+}
+
 export function isLoopback(address: string): boolean {
   return address.startsWith('127.') || address === '::1'
 }

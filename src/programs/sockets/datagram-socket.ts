@@ -11,6 +11,14 @@ import { parseSocketArgs } from './socket-options.ts'
 
 type Data = string | Uint8Array
 
+type LookupCallback = (error: Error | null, name: string) => void
+
+interface DatagramOptions {
+  readonly signal?: AbortSignal
+  readonly reuseAddr?: boolean
+  readonly lookup?: (hostname: string, family: number, done: LookupCallback) => void
+}
+
 /** The IPv4 limit for a UDP payload. */
 const MAX_DATAGRAM_BYTES = 65_507
 /** Virtual time until the callback of `send` runs, in µs. */
@@ -25,9 +33,11 @@ export class DatagramSocket extends withHandleRef(EventEmitter) {
   #localAddress: SocketAddress | null = null
   #remote: SocketAddress | null = null
   #isClosed = false
+  readonly #options: DatagramOptions | undefined
 
-  constructor(options?: { readonly signal?: AbortSignal }, listener?: () => void) {
+  constructor(options?: DatagramOptions, listener?: () => void) {
     super()
+    this.#options = options
     const abort = () => this.#isClosed || this.close()
     if (options?.signal?.aborted) abort()
     options?.signal?.addEventListener('abort', abort)
@@ -55,6 +65,9 @@ export class DatagramSocket extends withHandleRef(EventEmitter) {
           this.emit('message', bytes, { address, family: 'IPv4', port, size: bytes.length })
       },
     )
+    // Many programs set this option, which has an effect only here.
+    if (this.#options?.reuseAddr && Object(bound).code === 'EADDRINUSE')
+      currentProcess().refuseApi('two UDP sockets on one port', 'give each its own port')
     if (callback) this.once('listening', callback)
     nextTick(() => (bound instanceof Error ? this.emit('error', bound) : this.emit('listening')))
     this.#localAddress = bound instanceof Error ? null : bound
@@ -67,12 +80,14 @@ export class DatagramSocket extends withHandleRef(EventEmitter) {
     if (this.#remote !== null)
       throw createCodedError('ERR_SOCKET_DGRAM_IS_CONNECTED', 'Already connected')
     if (this.#localAddress === null) this.bind()
-    this.#remote = {
-      address: resolveHostname(currentProcess().host, host) ?? host,
-      port: parsePort(port),
-    }
+    const remotePort = parsePort(port)
     if (callback) this.once('connect', callback)
-    nextTick(() => this.emit('connect'))
+    this.#lookUp(host, (error, name) => {
+      if (error) return nextTick(() => this.emit('error', error))
+      const address = resolveHostname(currentProcess().host, name) ?? name
+      this.#remote = { address, port: remotePort }
+      nextTick(() => this.emit('connect'))
+    })
   }
 
   disconnect(): void {
@@ -90,14 +105,14 @@ export class DatagramSocket extends withHandleRef(EventEmitter) {
       const [offset, length] = args.splice(0, 2) as [number, number]
       chunks = [chunks[0]!.subarray(offset, offset + length)]
     }
-    const [{ port = this.#remote?.port, host = this.#remote?.address }, callback] =
+    const [{ port = this.#remote?.port, host = this.#remote?.address ?? 'localhost' }, callback] =
       parseSocketArgs(args)
     const remotePort = parsePort(port)
     if (this.#localAddress === null) this.bind()
-    const transmit = () => {
+    const transmit: LookupCallback = (lookupError, name) => {
       if (this.#isClosed) return
       const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks)
-      const error = this.#transmit(bytes, remotePort, host ?? 'localhost')
+      const error = lookupError ?? this.#transmit(bytes, remotePort, name)
       // A request is pending I/O: it keeps the process alive, and completes after a delay in µs.
       if (callback)
         currentProcess().scheduleRequest('system', SEND_LATENCY, () =>
@@ -106,8 +121,8 @@ export class DatagramSocket extends withHandleRef(EventEmitter) {
       else if (error) nextTick(() => this.emit('error', error))
     }
     currentProcess().describer?.notes.captureOrigin()
-    if (this.#remote === null) nextTick(transmit)
-    else transmit()
+    if (this.#remote === null) nextTick(() => this.#lookUp(host, transmit))
+    else transmit(null, host)
   }
 
   address(): object {
@@ -137,6 +152,12 @@ export class DatagramSocket extends withHandleRef(EventEmitter) {
   setTTL(): void {}
   setRecvBufferSize(): void {}
   setSendBufferSize(): void {}
+
+  /** Applies the option `lookup`, if there is one. */
+  #lookUp(hostname: string, done: LookupCallback): void {
+    if (this.#options?.lookup) this.#options.lookup(hostname, 4, done)
+    else done(null, hostname)
+  }
 
   #transmit(bytes: Buffer, port: number, hostname: string): Error | null {
     const address = resolveHostname(currentProcess().host, hostname)

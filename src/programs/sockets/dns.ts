@@ -4,22 +4,30 @@ import { mapValues } from '../../simulator/data/collections.ts'
 import { type Callback, promisify } from '../builtins/callbacks.ts'
 import { currentProcess, unsupported } from '../emulated-process.ts'
 import { createSocketError } from '../system-error.ts'
-import { findNodeByAddress, resolveHostname } from './addresses.ts'
+import { findNodeByAddress, resolveHostname, selectFamily } from './addresses.ts'
 import { noteUnknownHost } from './host-usage.ts'
 
 /** Virtual time per query, in µs. */
 const QUERY_LATENCY = 100
 
+/** The time to live of an address, in seconds. */
+const RECORD_TTL = 30
+
+interface QueryOptions {
+  readonly all?: boolean
+  readonly ttl?: boolean
+}
+
 /** Creates a callback-style DNS function. `getRecord` returns `null` if there is no record. */
 function defineQuery(
   syscall: string,
-  getRecord: (address: string, options: { all?: boolean }) => unknown,
+  getRecord: (address: string, options: QueryOptions | undefined, hostname: string) => unknown,
 ) {
   return (hostname: string, ...rest: unknown[]): void => {
     const callback = rest.pop() as Callback
     const address = resolveHostname(currentProcess().host, hostname)
     if (address === null) noteUnknownHost(currentProcess().host, hostname)
-    const found = address === null ? null : getRecord(address, Object(rest[0]))
+    const found = address === null ? null : getRecord(address, rest[0] as QueryOptions, hostname)
     const name = syscall === 'getaddrinfo' ? 'dns.lookup' : 'dns.resolve'
     currentProcess().scheduleWork({ name, subject: String(hostname) }, QUERY_LATENCY, () =>
       found === null
@@ -29,11 +37,15 @@ function defineQuery(
   }
 }
 
-const resolve4 = defineQuery('queryA', (address) => [address])
+const resolve4 = defineQuery('queryA', (address, options) => [
+  options?.ttl ? { address, ttl: RECORD_TTL } : address,
+])
 const queries = {
-  lookup: defineQuery('getaddrinfo', (address, { all }) => {
+  lookup: defineQuery('getaddrinfo', (resolved, options, hostname) => {
+    const address = selectFamily(hostname, resolved, options)
+    if (address === null) return null
     const found = { address, family: isIP(address) }
-    return all ? [found] : found
+    return options?.all ? [found] : found
   }),
   resolve4,
   resolve: (hostname: string, ...rest: unknown[]) =>

@@ -17,6 +17,7 @@ export interface SocketOptions extends DuplexOptions {
   readonly localPort?: number | undefined
   readonly lookup?: LookupFunction | undefined
   readonly onread?: OnRead
+  readonly readable?: boolean | undefined
   /** https-proxy-agent replays a proxy's refusal through a socket that is not writable. */
   readonly writable?: boolean | undefined
   /** Set by `tls.connect`. */

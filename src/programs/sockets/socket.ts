@@ -1,4 +1,4 @@
-import { isIP } from 'node:net'
+import { isIP, type SetKeepAliveOptions } from 'node:net'
 import { activeSample } from '../../progress/event-sample.ts'
 import { stream } from '../builtins/streams.ts'
 import { timers } from '../builtins/timers.ts'
@@ -65,8 +65,15 @@ export class Socket extends withHandleRef(stream.Duplex) {
   #keepAlive: number | null = null
 
   constructor(options: SocketOptions = {}) {
-    const { allowHalfOpen = false, highWaterMark, signal, writable } = options
-    super({ allowHalfOpen, highWaterMark, writable, emitClose: false, decodeStrings: false })
+    const { allowHalfOpen = false, highWaterMark, signal, readable, writable } = options
+    super({
+      allowHalfOpen,
+      highWaterMark,
+      readable,
+      writable,
+      emitClose: false,
+      decodeStrings: false,
+    })
     if (signal) stream.addAbortSignal(signal, this)
     if (options.onread) readIntoBuffer(this, options.onread)
     if (options.keepAlive) this.setKeepAlive(true, options.keepAliveInitialDelay)
@@ -173,7 +180,9 @@ export class Socket extends withHandleRef(stream.Duplex) {
     return this
   }
 
-  setKeepAlive(isOn = false, delay = 0): this {
+  setKeepAlive(first?: boolean | SetKeepAliveOptions, initialDelay?: number): this {
+    const { enable: isOn, initialDelay: delay = 0 } =
+      first && typeof first === 'object' ? first : { enable: first, initialDelay }
     // The operating system rounds the delay down to whole seconds.
     this.#keepAlive = isOn ? Math.floor(delay / 1_000) * 1_000_000 || defaultKeepAlive : null
     this.#endpoint?.keepAlive(this.#keepAlive)
