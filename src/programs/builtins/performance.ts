@@ -135,6 +135,9 @@ export const getPerformance = perProcess(() => {
     clearResourceTimings() {},
     setResourceTimingBufferSize() {},
     eventLoopUtilization,
+    toJSON() {
+      return { timeOrigin: this.timeOrigin, eventLoopUtilization: eventLoopUtilization() }
+    },
     ...refusedMethods,
   }
 })

@@ -147,7 +147,7 @@ export const processPrototype = {
   abort: () => currentProcess().exit(134),
   emitWarning(
     warningOrMessage: unknown,
-    type?: string | { type?: string; code?: string },
+    type?: string | { type?: string; code?: string; detail?: string },
     code = Object(type).code,
   ): void {
     const name = typeof type === 'string' ? type : (type?.type ?? 'Warning')
@@ -155,6 +155,8 @@ export const processPrototype = {
       warningOrMessage instanceof Error
         ? warningOrMessage
         : Object.assign(new Error(`${warningOrMessage}`), { name, code })
+    const { detail } = Object(type)
+    if (detail !== undefined && warning !== warningOrMessage) Object.assign(warning, { detail })
     getOutput().write(2, `${warning}\n`)
     nextTick(() => currentProcess().emitter!.emit('warning', warning))
   },

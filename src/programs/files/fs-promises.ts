@@ -2,6 +2,7 @@
 
 import { fromKeys } from '../../simulator/data/collections.ts'
 import { EventEmitter } from '../builtins/events.ts'
+import { guardOptions } from '../builtins/option-guards.ts'
 import { Interface } from '../builtins/readline.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { share } from '../realm/patches.ts'
@@ -101,6 +102,8 @@ class FileHandle extends EventEmitter implements StreamOwner {
     return this.close()
   }
 }
+
+guardOptions('fs/promises.FileHandle#', FileHandle.prototype)
 
 // All processes use this class, so a program's changes to it must be tracked and reverted.
 share(FileHandle)

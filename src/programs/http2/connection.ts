@@ -163,6 +163,8 @@ export class Connection {
   }
 
   sendSettings(settings: Partial<Settings>): void {
+    for (const name of ['enableConnectProtocol', 'customSettings'])
+      if (Reflect.get(settings, name)) this.host.refuse(`the HTTP/2 setting ${name}`)
     const payload = writeSettings(settings)
     this.pendingSettings.push(payload)
     this.streamCountMax = settings.maxConcurrentStreams ?? this.streamCountMax

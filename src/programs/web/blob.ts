@@ -22,8 +22,13 @@ export class Blob {
     getBlobBytes = (blob) => blob.#bytes
   }
 
-  constructor(parts: Iterable<unknown> = [], { type = '' }: { readonly type?: string } = {}) {
-    this.#bytes = Buffer.concat([...parts].map(toPartBytes))
+  constructor(
+    parts: Iterable<unknown> = [],
+    { type = '', endings }: { readonly type?: string; readonly endings?: string } = {},
+  ) {
+    const convert = (part: unknown) =>
+      endings === 'native' && typeof part === 'string' ? part.replaceAll('\r\n', '\n') : part
+    this.#bytes = Buffer.concat([...parts].map(convert).map(toPartBytes))
     this.#type = /^[ -~]*$/.test(type) ? String(type).toLowerCase() : ''
   }
 
