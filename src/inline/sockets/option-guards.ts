@@ -14,7 +14,8 @@ export function guardOptions(
     if (findRefused === undefined) return virtual
     return (node, args: unknown[], callOriginal, self) => {
       // `net.connect` passes its arguments as one array. Node's constructors store `blockList`.
-      const feature = findRefused([...args.flat(), { blockList: Object(self).blockList }])
+      const feature =
+        findRefused(args.flat()) ?? findRefused([{ blockList: Object(self).blockList }])
       if (feature !== undefined) throw node.refuse(`used ${feature}`, 'Leave it out in the test.')
       return virtual(node, args as never, callOriginal, self)
     }

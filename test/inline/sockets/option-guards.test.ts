@@ -23,7 +23,7 @@ test('defaults pass, and the other options of sockets work', () =>
   runOnce(async (sim) => {
     sim.node('other', () => {})
     const server = net.createServer({ highWaterMark: 7 }).listen({ port: 1, reusePort: false })
-    net.connect({ port: 1, blockList: undefined })
+    net.connect({ port: 1, blockList: undefined }).setKeepAlive(true, 1_000)
     expect((await once(server, 'connection'))[0].readableHighWaterMark).toBe(7)
     const { address: localAddress } = await dns.lookup('other')
     await expect(once(net.connect({ port: 1, localAddress }), 'connect')).rejects.toThrow(
