@@ -131,7 +131,8 @@ function resolveRequire(specifier: string, importer: string): string | null {
  * a flag.
  */
 function resolveImport(specifier: string, importer: string, kind: ImportKind): string | null {
-  const conditions = new Set(['node', kind, ...(isTypeScript(importer) ? ['import'] : [])])
+  const conditions = new Set(['node', 'module-sync', kind])
+  if (isTypeScript(importer)) conditions.add('import')
   try {
     // Yarn Plug'n'Play has no node_modules folders, and its own resolver.
     if (process.versions.pnp !== undefined)
