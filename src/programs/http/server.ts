@@ -1,6 +1,7 @@
 import { captureRejectionSymbol, type EventEmitter } from 'node:events'
 import { STATUS_CODES } from 'node:http'
 import type { Micros } from '../../simulator/kernel/time.ts'
+import { promisify } from '../builtins/callbacks.ts'
 import { addListeners } from '../builtins/listeners.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { jobs } from '../loop/jobs.ts'
@@ -82,6 +83,11 @@ export class HttpServer extends Server {
   override close(callback?: (error?: Error) => void): this {
     this.closeIdleConnections()
     return super.close(callback)
+  }
+
+  /** Unlike that of `net.Server`, it rejects if the server is not listening. */
+  override [Symbol.asyncDispose](): Promise<unknown> {
+    return promisify(this.close).call(this)
   }
 
   override [captureRejectionSymbol](error: Error, event: unknown, ...args: unknown[]): void {

@@ -1,7 +1,9 @@
+import { promisify } from '../builtins/callbacks.ts'
 import { EventEmitter } from '../builtins/events.ts'
 import { currentProcess, unsupported } from '../emulated-process.ts'
 import { handleRef, withHandleRef } from '../loop/handle-ref.ts'
 import { nextTick } from '../loop/jobs.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { createCodedError, createSocketError } from '../system-error.ts'
 import { findNodeByAddress, parsePort, resolveHostname } from './addresses.ts'
 import { toBuffer } from './packets.ts'
@@ -145,6 +147,10 @@ export class DatagramSocket extends withHandleRef(EventEmitter) {
     if (typeof callback === 'function') this.once('close', callback)
     nextTick(() => this.emit('close'))
     return this
+  }
+
+  [Symbol.asyncDispose](): Promise<unknown> {
+    return this.#isClosed ? TypedEmulatedPromise.resolve() : promisify(this.close).call(this)
   }
 
   // The simulated network has neither hops nor buffers.

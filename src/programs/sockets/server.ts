@@ -1,8 +1,10 @@
 import { captureRejectionSymbol } from 'node:events'
+import { promisify } from '../builtins/callbacks.ts'
 import { EventEmitter } from '../builtins/events.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { handleRef, withHandleRef } from '../loop/handle-ref.ts'
 import { nextTick } from '../loop/jobs.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { createCodedError } from '../system-error.ts'
 import type { Endpoint } from './endpoint.ts'
 import type { SocketAddress } from './ports.ts'
@@ -73,6 +75,10 @@ export class Server extends withHandleRef(EventEmitter) {
     this[handleRef].setActive(false)
     this.#closeIfDrained()
     return this
+  }
+
+  [Symbol.asyncDispose](): Promise<unknown> {
+    return this.listening ? promisify(this.close).call(this) : TypedEmulatedPromise.resolve()
   }
 
   getConnections(callback: (error: null, count: number) => void): this {
