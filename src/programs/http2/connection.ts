@@ -10,7 +10,6 @@ import {
   endsStream,
   errorCodes,
   type Field,
-  findField,
   frameFlags,
   frameTypes,
   type Http2Frame,
@@ -22,6 +21,7 @@ import {
 import { readUnsigned, writeUnsigned } from '../../simulator/trace/wire/integers.ts'
 import type { Endpoint } from '../sockets/endpoint.ts'
 import { toLatin1 } from '../sockets/packets.ts'
+import { createHttp2Error } from './errors.ts'
 import { FrameParser } from './frame-parser.ts'
 import { isWellFormedRequest } from './headers.ts'
 import { type Http2Host, runAfterJobs } from './host.ts'
@@ -119,7 +119,6 @@ export class Connection {
     const flags = frameFlags.endHeaders | (isLast ? frameFlags.endStream : 0)
     this.send(frameTypes.headers, flags, stream.id, writeFields(fields))
     stream.isOpen = stream.hasSentHeaders = true
-    stream.hasSentLength ||= findField(fields, 'content-length') !== undefined
     if (isLast) this.noteSentEnd(stream)
     else if (stream.isEndDue) this.end(stream)
     else this.sendData([stream])
@@ -259,8 +258,14 @@ export class Connection {
     if (fields !== null) {
       if (known === undefined) this.accept(streamId, fields, isLast)
       else if (!known.receivedBody.acceptHeaders(fields, isLast)) this.reject(known)
-    } else if (type === frameTypes.data && known?.receivedBody.acceptData(payload.length) === false)
-      this.reject(known)
+    } else if (
+      type === frameTypes.data &&
+      known?.receivedBody.acceptData(payload.length) === false
+    ) {
+      // Of all malformed messages, only a body beyond its length ends the session in Node.js.
+      this.listener.onError(createHttp2Error('ERROR', 'Protocol error'))
+      return []
+    }
     const stream = this.streams.get(streamId)
     if (type === frameTypes.data) this.receiveData(stream, payload)
     else if (fields !== null) stream?.listener?.onHeaders(fields, flags)

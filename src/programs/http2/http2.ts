@@ -137,11 +137,17 @@ function defineServer(
       this.#options = { ...this.#options, settings: { ...this.#options.settings, ...settings } }
     }
 
-    /** Closes the sessions too, as Node 24 does. Node 20 leaves that to the clients. */
     override close(callback?: (error?: Error) => void): this {
       super.close(callback)
       for (const session of this.#sessions) session.close()
       return this
+    }
+
+    /** As in Node.js, this waits for the sessions without closing them. */
+    override [Symbol.asyncDispose](): Promise<void> {
+      return new host.Promise((resolve, reject) => {
+        super.close((error) => (error ? reject(error) : resolve()))
+      })
     }
 
     override [captureRejectionSymbol](error: Error, event: string, ...args: unknown[]): void {

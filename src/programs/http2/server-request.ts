@@ -1,6 +1,7 @@
 import type { Duplex, Readable } from 'node:stream'
 import type { Headers } from './headers.ts'
 import type { Http2Host } from './host.ts'
+import { incompleteStreams } from './stream.ts'
 import { highWaterMark, type ServerStreamApi } from './stream-classes.ts'
 
 export type RequestClass = new (
@@ -70,7 +71,7 @@ export function defineRequest(host: Http2Host): RequestClass {
         Object.assign(this.trailers, trailers)
         this.rawTrailers.push(...rawTrailers)
       })
-      stream.on('end', () => this.push(null))
+      stream.on('end', () => incompleteStreams.has(stream) || this.push(null))
       // The event `aborted` reports a stream that has failed.
       stream.on('error', () => {})
       stream.on('aborted', () => {
@@ -79,6 +80,11 @@ export function defineRequest(host: Http2Host): RequestClass {
       })
       stream.on('timeout', () => this.emit('timeout'))
       stream.on('close', () => {
+        // A truncated body has no event `end`.
+        if (incompleteStreams.has(stream)) {
+          this.destroy()
+          return
+        }
         this.push(null)
         if (!this.#hasRead) this.resume()
         this.emit('close')

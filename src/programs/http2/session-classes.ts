@@ -108,7 +108,7 @@ export function defineSession(host: Http2Host): SessionClass {
     }
 
     request(given?: Headers, options: StreamOptions = {}): object {
-      const session = this.#use()
+      const session = this.destroyed ? this.#session : this.#use()
       const origin = this.#origin ?? host.refuse('a request by an HTTP/2 server')
       return session.request(completeHeaders(host, origin, given), options).api
     }

@@ -102,7 +102,6 @@ export class Session implements StreamOwner {
   }
 
   request(headers: Headers, { endStream, waitForTrailers, signal }: StreamOptions): Stream {
-    if (this.isClosed) throw createHttp2Error('GOAWAY_SESSION')
     const fields = toFields(headers, 'request')
     const isLast = endStream ?? methodsWithoutBody.includes(`${headers[':method']}`)
     const stream = this.createStream()
@@ -119,7 +118,10 @@ export class Session implements StreamOwner {
         this.host.nextTick(() => api.emit('response', toHeaders(response), flags, response.flat())),
       )
     }
-    if (this.connection) open(this.connection)
+    if (this.isClosed || this.isDestroyed) {
+      const error = createHttp2Error(this.isDestroyed ? 'INVALID_SESSION' : 'GOAWAY_SESSION')
+      this.host.nextTick(() => api.destroy(error))
+    } else if (this.connection) open(this.connection)
     else this.deferred.push((connection) => stream.runInScope(() => open(connection)))
     return stream
   }

@@ -25,8 +25,8 @@ export interface ServerStreamApi extends Duplex {
   setTimeout(delay: number, callback?: () => void): this
 }
 
-/** The default of Node 20. That of later versions would give other runs there. */
-export const highWaterMark = 16_384
+/** Is given explicitly, because the default of Node.js depends on the platform. */
+export const highWaterMark = 65_536
 
 const statusesWithoutBody = [204, 205, 304]
 

@@ -22,7 +22,6 @@ export class StreamState {
   /** Whether the peer knows it. */
   isOpen = false
   hasSentHeaders = false
-  hasSentLength = false
   hasSentEnd = false
   hasReceivedEnd = false
   isResetting = false

@@ -7,7 +7,6 @@ import type { Duplex } from 'node:stream'
 import { errorCodes, type Field, formatErrorCode } from '../../simulator/trace/wire/http2.ts'
 import { fromLatin1, toLatin1 } from '../sockets/packets.ts'
 import type { Done } from '../sockets/socket.ts'
-import { createSocketError } from '../system-error.ts'
 import type { Connection } from './connection.ts'
 import { createHttp2Error } from './errors.ts'
 import { copyHeaders, type Headers, toFields, toHeaders } from './headers.ts'
@@ -27,6 +26,9 @@ export interface StreamOwner {
   noteActivity(): void
   removeStream(stream: Stream): void
 }
+
+/** The streams that were destroyed before the peer had ended its body. */
+export const incompleteStreams = new WeakSet<object>()
 
 /** The state behind an `Http2Stream`. */
 export class Stream {
@@ -124,15 +126,17 @@ export class Stream {
     const bytes = chunks.map(({ chunk, encoding }) => toLatin1(chunk, encoding)).join('')
     this.whenReady((connection, state) => {
       this.noteActivity()
-      connection.write(state, bytes, done)
+      connection.write(state, bytes, (error?: Error | null) => {
+        this.noteActivity()
+        done(error)
+      })
     })
   }
 
   finish(done: Done): void {
     this.whenReady((connection, state) => {
       if (this.trailers !== 'none') this.host.nextTick(() => this.requestTrailers())
-      // An end before the reset would break the declared length, and Node.js 26 sends none.
-      else if (!(this.isAborted && state.hasSentLength)) connection.end(state)
+      else connection.end(state)
       this.api.once('finish', () => this.destroyIfDone())
       done()
     })
@@ -154,9 +158,10 @@ export class Stream {
     if (this.isClosed) return
     const { api } = this
     const isFinishing = api.writableEnded && !api.writableFinished
-    this.markClosed(code)
+    // The reset comes first, so that the peer does not take an aborted body for a complete one.
     if (isFinishing && code === errorCodes.none) api.once('finish', () => this.reset(code))
     else this.reset(code)
+    this.markClosed(code)
   }
 
   /** Returns the error that the stream emits, if any. */
@@ -167,16 +172,19 @@ export class Stream {
       code =
         owner.errorCode || (error.name === 'AbortError' ? errorCodes.cancel : errorCodes.internal)
     if (!this.isClosed) this.markClosed(code)
+    if (!Reflect.get(this.api, '_readableState').ended) incompleteStreams.add(this.api)
     this.api.push(null)
+    const isFailure = code !== errorCodes.none && code !== errorCodes.cancel
+    const result =
+      error ?? (isFailure ? createHttp2Error('STREAM_ERROR', formatErrorCode(code)) : null)
+    const finishWrite: Done | undefined = state?.write?.done
     if (state !== undefined) {
       if (!state.isResetting) this.reset(this.resetCode)
-      const done: Done | undefined = state.write?.done
-      if (done) this.host.setImmediate(() => done(createSocketError('ECANCELED', 'write')))
       state.write = state.listener = null
     }
     owner.removeStream(this)
-    if (error !== null || code === errorCodes.none || code === errorCodes.cancel) return error
-    return createHttp2Error('STREAM_ERROR', formatErrorCode(code))
+    finishWrite?.(result)
+    return result
   }
 
   /** Node.js reads nothing before the user does, which is how it knows that a body is ignored. */
@@ -237,7 +245,8 @@ export class Stream {
       api.destroy()
       return
     }
-    api.once('end', () => this.destroyIfDone())
+    // After a reset, a pending write can never finish.
+    api.once('end', () => (this.isWriting ? api.destroy() : this.destroyIfDone()))
     api.push(null)
     if (this.isBodyIgnored()) api.resume()
     else api.read(0)

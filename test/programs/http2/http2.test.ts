@@ -15,23 +15,8 @@ const serve = (code: string, headers = '{}') =>
     const client = http2.connect('http://localhost')
     client.request(${headers}).on('error', () => {})`)
 
-it.each(['client', 'server'])(
-  'a reset by the %s first ends the stream, as up to Node.js 24',
-  (closer) => {
-    const output = run(`const http2 = require('http2')
-    const use = (side, stream) => {
-      stream.on('error', () => {}).resume().write('a')
-      if (side === '${closer}') setTimeout(() => stream.close(2), 20)
-      else for (const name of ['end', 'aborted', 'error', 'close']) stream.on(name, () => log(name))
-    }
-    http2.createServer().on('stream', (stream) => use('server', stream)).listen(80)
-    use('client', http2.connect('http://localhost').request({ ':method': 'POST' }))`)
-    expect(output).toEqual(['end', 'aborted', 'error', 'close'])
-  },
-)
-
 it.each(['client', 'server'].flatMap((closer) => [0, 8].map((code) => [closer, code])))(
-  'a reset by the %s with code %i within a declared body is no error, as in Node.js 26.15',
+  'a reset by the %s with code %i within a declared body is no error',
   (closer, code) => {
     const output = run(`const http2 = require('http2')
     const length = { 'content-length': 10 }
@@ -49,9 +34,9 @@ it.each(['client', 'server'].flatMap((closer) => [0, 8].map((code) => [closer, c
 it.each([
   ['close', 'ERR_HTTP2_GOAWAY_SESSION'],
   ['destroy', 'ERR_HTTP2_INVALID_SESSION'],
-])('a request after %s() throws, as in Node.js 20', (method, code) => {
+])('a request after %s() emits an error', (method, code) => {
   expect(
-    serve(`client.${method}(); try { client.request() } catch (error) { log(error.code) }`),
+    serve(`client.${method}(); client.request().on('error', ({ code }) => log(code))`),
   ).toContain(code)
 })
 

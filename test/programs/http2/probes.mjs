@@ -28,11 +28,7 @@ function trace(stream) {
   ])
 }
 
-/** On a closed session, Node.js 20 throws this error, and newer releases emit it on the stream. */
-const findRefusal = (client) =>
-  failure(async () => {
-    throw await event(client.request(), 'error')
-  })
+const findRefusal = async (client) => (await event(client.request(), 'error')).code
 
 /** Runs `use` with a session that has its settings, and with the server and its session. */
 async function withSession(use, { serverOptions = {}, clientOptions = {} } = {}) {
@@ -88,15 +84,6 @@ const begin = (stream) => stream.write('b')
 const beginThen = (act) => (stream, _, peer) => begin(stream) && setTimeout(act, 20, stream, peer)
 const keepOpen = interrupt(() => {})
 
-/**
- * Up to Node.js 24, `close(code)` ends the stream before it resets it, and in 26 it only resets it. So
- * the peer's event `end` is left out here. `http2.test.ts` checks that it comes as in Node.js 24.
- */
-const withoutEnd = (peer, probe) => async () => {
-  const events = await probe()
-  return { ...events, [peer]: events[peer].filter((it) => it !== 'end') }
-}
-
 /** Resolves with the body of a response, or with the code of its reset. */
 const readBody = (stream) =>
   trace(stream).then((events) => events.at(-1).rstCode || events.at(-1).body)
@@ -147,6 +134,36 @@ const describeError = (call) => {
 
 /** These probes show how Node.js treats limits, invalid input and rare uses. */
 export const edgeProbes = {
+  async 'a truncated request has no end'(log) {
+    for (const cut of [
+      (stream) => stream.close(NGHTTP2_CANCEL),
+      (stream) => stream.destroy(new Error('planted')),
+      (stream) => stream.session.destroy(),
+    ])
+      await withSession(async (client, server) => {
+        const stream = client.request(post).on('error', () => {})
+        stream.write('a')
+        const request = await event(server, 'request')
+        for (const name of ['aborted', 'end']) request.on(name, () => log(name))
+        await event(request, 'data')
+        cut(stream)
+        await event(request, 'close')
+        await sleep(20)
+        log(request.destroyed)
+      })
+  },
+  async 'a reset settles a pending write'(log) {
+    for (const code of [0, NGHTTP2_CANCEL, NGHTTP2_INTERNAL_ERROR])
+      await withSession(async (client, server) => {
+        server.on('stream', (stream) => {
+          stream.on('error', () => {}).respond()
+          setTimeout(() => stream.close(code), 50)
+        })
+        const stream = client.request(post)
+        const written = new Promise((resolve) => stream.write(Buffer.alloc(1_000_000), resolve))
+        log(await trace(stream), (await written)?.code)
+      })
+  },
   'a complete response outlasts a graceful close': readLate((peer) => peer.close()),
   'a complete response outlasts a GOAWAY without an error': readLate((peer) => peer.destroy()),
   'a client assumes a limit of 100 streams': burst(120, 100),
@@ -198,7 +215,6 @@ export const edgeProbes = {
       await event(request, 'close')
       return stream.sentHeaders[':status']
     }),
-  /** Recent releases of Node.js also end the session, so each request has its own. */
   async 'a malformed request is reset'(log) {
     const paths = ['/a b', '', 'a', '*', '/a\tb', '/a\nb', '/é', '/日', '/a?b#c', '//']
     for (const headers of [
@@ -237,9 +253,7 @@ export const edgeProbes = {
           })
           client.on('error', () => {})
           const request = client.request({ ...post, ...declare('request') }).end('ab')
-          // Recent releases of Node.js end the session for a long body, with another code.
-          const body = await readBody(request)
-          log(side, length, length < 2 ? typeof body : body, received)
+          log(side, length, await readBody(request), received)
         })
   },
   async 'only some responses without a body may have a content-length'(log) {
@@ -348,12 +362,25 @@ export const probes = {
       return stream.on('wantTrailers', () => stream.sendTrailers({ sum: 1 })).end('a')
     },
   ),
-  'the client cancels': withoutEnd(
-    'server',
-    exchange(
-      begin,
-      interrupt((stream) => stream.close(NGHTTP2_CANCEL)),
-    ),
+  'the client cancels': exchange(
+    begin,
+    interrupt((stream) => stream.close(NGHTTP2_CANCEL)),
+  ),
+  'the client closes without a code': exchange(
+    begin,
+    interrupt((stream) => stream.close()),
+  ),
+  'the server closes without a code': exchange(
+    beginThen((stream) => stream.close()),
+    keepOpen,
+  ),
+  'the server cancels': exchange(
+    beginThen((stream) => stream.close(NGHTTP2_CANCEL)),
+    keepOpen,
+  ),
+  'a body beyond its length ends the session': exchange(
+    (_, __, peer) => peer.on('error', () => {}),
+    (client) => client.request({ ...post, 'content-length': 1 }).end('abc'),
   ),
   'the client destroys its stream': exchange(
     begin,
@@ -368,12 +395,9 @@ export const probes = {
     const stream = client.request(post, { signal: controller.signal })
     return stream.once('data', () => setTimeout(() => controller.abort(), 20))
   }),
-  'the server resets': withoutEnd(
-    'client',
-    exchange(
-      beginThen((stream) => stream.close(NGHTTP2_INTERNAL_ERROR)),
-      keepOpen,
-    ),
+  'the server resets': exchange(
+    beginThen((stream) => stream.close(NGHTTP2_INTERNAL_ERROR)),
+    keepOpen,
   ),
   'the server fails its stream': exchange(
     beginThen((stream) => stream.destroy(Object.assign(new Error(), { code: 'OWN' }))),
