@@ -14,8 +14,13 @@ export function createNamespace(exports: Exports): Exports {
 /**
  * Creates the namespace that an ES module sees when it imports CommonJS.
  * @param honoursEsModule whether `exports.default` is the default export if `__esModule` is set
+ * @param wholeNames the exports whose value is `exports` itself
  */
-export function wrapCommonJs(exports: unknown, honoursEsModule: boolean): Exports {
+export function wrapCommonJs(
+  exports: unknown,
+  honoursEsModule: boolean,
+  wholeNames: readonly (string | symbol)[] = ['default'],
+): Exports {
   const exportsObject: Record<PropertyKey, unknown> = Object(exports)
   if (honoursEsModule && exportsObject.__esModule && 'default' in exportsObject)
     return exportsObject
@@ -23,13 +28,13 @@ export function wrapCommonJs(exports: unknown, honoursEsModule: boolean): Export
     {},
     {
       get: (_, name) =>
-        name === 'default' ? exports : name === '__esModule' || exportsObject[name],
-      has: (_, name) => name === 'default' || name in exportsObject,
-      ownKeys: () => [...new Set([...Object.keys(exportsObject), 'default'])],
+        wholeNames.includes(name) ? exports : name === '__esModule' || exportsObject[name],
+      has: (_, name) => wholeNames.includes(name) || name in exportsObject,
+      ownKeys: () => [...new Set([...Object.keys(exportsObject), ...wholeNames])],
       getOwnPropertyDescriptor: (_, name) =>
-        name === 'default' || name in exportsObject
+        wholeNames.includes(name) || name in exportsObject
           ? {
-              get: () => (name === 'default' ? exports : exportsObject[name]),
+              get: () => (wholeNames.includes(name) ? exports : exportsObject[name]),
               enumerable: true,
               configurable: true,
             }

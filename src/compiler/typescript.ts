@@ -42,8 +42,8 @@ function load(): TypeScript {
   const script = new Script(code, { filename: path, cachedData: readCacheFile(codeCacheName) })
   const module = { exports: {} }
   script.runInThisContext()(module, libraryRequire, path, dirname(path))
-  // A cache created after the first use would include more functions. But since Node.js 24, reading
-  // it gives the hot ones baseline code, and after a report's breakpoints their first call crashes.
+  // A cache created after the first use would include more functions. But reading it gives the hot
+  // ones baseline code, and after a report's breakpoints their first call crashes.
   if (script.cachedDataRejected !== false) writeCacheFile(codeCacheName, script.createCachedData())
   return module.exports as TypeScript
 }

@@ -32,8 +32,9 @@ export interface ProgramOptions<State extends object = Record<string, unknown>> 
    */
   readonly cwd?: string | URL
   /**
-   * The version of Node.js that the program sees. `process.version` gives it the real one.
-   * @defaultValue `'20.19.0'`
+   * The version of Node.js that the program reports, as in `process.version`. Its APIs are those of
+   * Node.js 26 whatever the version.
+   * @defaultValue `'26.15.1'`
    */
   readonly nodeVersion?: string
   /**
@@ -127,7 +128,7 @@ const checkOptions = is.options<ProgramOptions>({
   env: is.either(isFunction, is.anything, is.record(is.string())),
   cwd: is.satisfying("a folder, such as '.'", (cwd) => isString(cwd) || cwd instanceof URL),
   nodeVersion: is.satisfying(
-    "a version, such as process.version or '22.12.0'",
+    "a version, such as process.version or '26.0.0'",
     (version) => isString(version) && /^v?\d+\.\d+\.\d+(-.+)?$/.test(version),
   ),
   addons: is.list(is.string()),

@@ -45,10 +45,11 @@ describe('the option cwd', () => {
   })
 })
 
-it('a program sees Node 20.19.0, or the option nodeVersion', () => {
-  const code = 'console.log(process.version, process.versions.node, typeof navigator)'
-  expect(run(code)).toEqual(['v20.19.0 20.19.0 undefined'])
-  expect(run(code, { nodeVersion: 'v22.1.0' })).toEqual(['v22.1.0 22.1.0 object'])
+it('a program reports Node 26.15.1 or the option nodeVersion, and has the same globals', () => {
+  const code =
+    'console.log(process.version, process.versions.node, navigator.userAgent, typeof URLPattern)'
+  expect(run(code)).toEqual(['v26.15.1 26.15.1 Node.js/26 function'])
+  expect(run(code, { nodeVersion: 'v18.1.0' })).toEqual(['v18.1.0 18.1.0 Node.js/18 function'])
   expect(() => run(code, { nodeVersion: 'latest' })).toThrow('process.version')
 })
 
@@ -104,10 +105,6 @@ describe('an addon that is not listed', () => {
       expect.stringContaining('own bug'),
     ])
   })
-})
-
-it('a missing global gets advice that can supply it', () => {
-  expect(() => run('PerformanceMark')).not.toThrow('nodeVersion')
 })
 
 it("a missing global of Node is a usage error, and a misspelt one is the program's crash", () => {

@@ -14,6 +14,8 @@ type Listener = (...args: unknown[]) => void
 interface Options {
   readonly signal?: AbortSignal | undefined
   readonly close?: readonly string[]
+  readonly highWaterMark?: number
+  readonly lowWaterMark?: number
 }
 
 /** Subscribes to an event, errors and the abort signal. Returns a function that unsubscribes. */
@@ -59,34 +61,52 @@ export function on(
   options: Options = {},
   mapEvent = (args: unknown[]): unknown => args,
 ): EmulatedAsyncGenerator {
+  const { highWaterMark = Infinity, lowWaterMark = 1 } = options
+  const flow = source as unknown as NodeJS.ReadableStream
   const queue: unknown[] = []
+  let unreadCount = 0
+  let isPaused = false
   let termination: { readonly errors: unknown[] } | null = null
   let wake: Listener = () => {}
   const end: Listener = (...errors) => {
-    termination = { errors }
+    termination ??= { errors }
+    isPaused = false
     stop()
     wake()
   }
-  const stop = listen(
-    source,
-    name,
-    options,
-    (...args) => wake(queue.push(mapEvent(args))),
-    end,
-    () => end(),
-  )
+  const enqueue: Listener = (...args) => {
+    if (++unreadCount > highWaterMark && !isPaused) {
+      isPaused = true
+      flow.pause()
+    }
+    wake(queue.push(mapEvent(args)))
+  }
+  const stop = listen(source, name, options, enqueue, end, () => end())
   function* events(): Coroutine<void> {
     try {
       while (queue.length > 0 || termination === null) {
         if (queue.length === 0) yield new TypedEmulatedPromise((resolve) => (wake = resolve))
-        for (const event of queue.splice(0)) yield new Yielded(event)
+        for (const event of queue.splice(0)) {
+          if (--unreadCount < lowWaterMark && isPaused) {
+            isPaused = false
+            flow.resume()
+          }
+          yield new Yielded(event)
+        }
       }
       if (termination.errors.length > 0) throw termination.errors[0]
     } finally {
       stop()
     }
   }
-  return new EmulatedAsyncGenerator(events())
+  const iterator = new EmulatedAsyncGenerator(events())
+  // Unlike a generator's, this `return` also works before the first `next`, and during one.
+  return Object.assign(iterator, {
+    return() {
+      end()
+      return EmulatedAsyncGenerator.prototype.return.call(iterator)
+    },
+  })
 }
 
 /**

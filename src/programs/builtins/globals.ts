@@ -12,6 +12,7 @@ import { Request } from '../http/fetch-request.ts'
 import { Response } from '../http/fetch-response.ts'
 import { compileFunction, formatAsyncFunction } from '../loader/compiler.ts'
 import { PURE_GLOBALS } from '../loader/lowering.ts'
+import { AsyncDisposableStack } from '../loop/async-disposable-stack.ts'
 import { asyncBodies, asyncFunctionPrototype } from '../loop/coroutines.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { ProgramFunction, setFunctionCompiler } from '../realm/function-constructor.ts'
@@ -19,11 +20,12 @@ import { intl, withProgramDates } from '../realm/locale.ts'
 import { evaluateGlobally, runtime } from '../realm/lowered-operations.ts'
 import { portableMath } from '../realm/math.ts'
 import { share } from '../realm/patches.ts'
-import { createStrictGlobal, GLOBALS_OF_NODE_24 } from '../realm/strict-global.ts'
 import { temporalGlobals, wrapTemporalFormats } from '../realm/temporal.ts'
+import { createStrictGlobal } from '../realm/strict-global.ts'
+import { createCodedError } from '../system-error.ts'
 import { createTimeoutSignal } from '../timer-rules.ts'
 import { Blob, File } from '../web/blob.ts'
-import { MessageEvent } from '../web/events.ts'
+import { CloseEvent, ErrorEvent, MessageEvent } from '../web/events.ts'
 import { FormData } from '../web/form-data.ts'
 import { messageChannels } from '../web/message-channels.ts'
 import { transformStreams } from '../web/transform-streams.ts'
@@ -31,6 +33,7 @@ import { WebSocket } from '../web/web-socket.ts'
 import { buffer } from './buffer.ts'
 import { promisify, withOptionalCallback } from './callbacks.ts'
 import { createDate, getDateClass } from './clocks.ts'
+import { SKIP_ADVICE } from './missing-members.ts'
 import { getPerformance, perfHooks } from './performance.ts'
 import { getProcess } from './process.ts'
 import { getConsole } from './standard-streams.ts'
@@ -81,10 +84,29 @@ class NoopFinalizationRegistry {
   unregister(): void {}
 }
 
+/** Creates a class such as `Crypto`, whose only instance Node.js provides. */
+function createInterface(name: string): { readonly prototype: object } {
+  function Interface(): never {
+    throw createCodedError('ERR_ILLEGAL_CONSTRUCTOR', 'Illegal constructor', TypeError)
+  }
+  return Object.defineProperty(Interface, 'name', { value: name })
+}
+
+const interfaces = {
+  Crypto: createInterface('Crypto'),
+  Navigator: createInterface('Navigator'),
+  SubtleCrypto: createInterface('SubtleCrypto'),
+}
+Object.setPrototypeOf(webcrypto.subtle, interfaces.SubtleCrypto.prototype)
+
+const locks = fromKeys(['request', 'query'], (name) =>
+  unsupported(`navigator.locks.${name}`, SKIP_ADVICE),
+)
+
 const getNativeGlobal = (name: string) =>
   withoutDeterminismGuard(() => Reflect.get(globalThis, name))
 const PURE_NODE_GLOBALS =
-  'AbortController CustomEvent DOMException Event EventTarget Iterator SuppressedError TextDecoder TextEncoder URL URLSearchParams atob btoa'.split(
+  'AbortController CustomEvent DisposableStack DOMException Event EventTarget Float16Array Iterator QuotaExceededError SuppressedError TextDecoder TextEncoder URL URLPattern URLSearchParams atob btoa'.split(
     ' ',
   )
 const WEB_STREAM_GLOBALS = [
@@ -124,6 +146,10 @@ const sharedGlobals = {
   ...messageChannels,
   ...transformStreams,
   ...temporalGlobals,
+  ...interfaces,
+  AsyncDisposableStack,
+  CloseEvent,
+  ErrorEvent,
   MessageEvent,
   WebSocket,
   FormData,
@@ -166,7 +192,7 @@ const lazyGlobals: Record<string, () => unknown> = {
   performance: getPerformance,
   Date: getDateClass,
   Math: () => Object.create(math),
-  crypto: () => ({ ...webcrypto }),
+  crypto: () => ({ __proto__: interfaces.Crypto.prototype, ...webcrypto }),
   Headers: getNativeHeaders,
 }
 
@@ -215,6 +241,7 @@ share([
   sharedGlobals,
   math,
   webcrypto,
+  locks,
   Timeout,
   createDate(0),
   [].keys(),
@@ -226,30 +253,20 @@ share([
   async function* () {},
 ])
 
-const globalsOfNode24 = share(
-  fromKeys(
-    GLOBALS_OF_NODE_24.filter((name) => name in globalThis),
-    getNativeGlobal,
-  ),
-)
-
-function createNavigator(majorVersion: number): object {
-  return {
-    hardwareConcurrency: 1,
-    language: 'en-US',
-    languages: ['en-US'],
-    platform: 'Linux x86_64',
-    userAgent: `Node.js/${majorVersion}`,
-  }
-}
-
 /** Creates the `globalThis` of a new process. */
 export function createGlobal(majorVersion: number): object {
   wrapTemporalFormats()
   const global = Object.create(sharedGlobals)
   global.global = global
   global.globalThis = global
-  if (majorVersion >= 21) global.navigator = createNavigator(majorVersion)
-  if (majorVersion >= 24) Object.assign(global, globalsOfNode24)
+  global.navigator = {
+    __proto__: interfaces.Navigator.prototype,
+    hardwareConcurrency: 1,
+    language: 'en-US',
+    languages: ['en-US'],
+    locks,
+    platform: 'Linux x86_64',
+    userAgent: `Node.js/${majorVersion}`,
+  }
   return global
 }

@@ -1,5 +1,5 @@
-// Members of web and file classes that are not emulated, and that Node.js 20 lacks. Packages test
-// for them, so they are `undefined` unless the program's version of Node.js has them.
+// Members of web and file classes that are not emulated. They are refused even if the host's release
+// of Node.js 26 lacks them, and are `undefined` outside a program.
 
 import { webcrypto } from '../crypto/crypto.ts'
 import { isInProcess, unsupported } from '../emulated-process.ts'
@@ -7,12 +7,9 @@ import { Stats } from '../files/stats.ts'
 import { Request } from '../http/fetch-request.ts'
 import { Response } from '../http/fetch-response.ts'
 import { SKIP_ADVICE } from './missing-members.ts'
-import { hasNodeVersion } from './process.ts'
 
 interface NewerMembers {
   readonly owner: object
-  /** The first major version of Node.js that has them. */
-  readonly since: number
   readonly methods?: readonly string[]
   readonly getters?: readonly string[]
 }
@@ -20,7 +17,6 @@ interface NewerMembers {
 const NEWER_MEMBERS: Record<string, NewerMembers> = {
   'crypto.subtle.': {
     owner: webcrypto.subtle,
-    since: 24,
     methods: [
       'getPublicKey',
       'encapsulateBits',
@@ -29,25 +25,22 @@ const NEWER_MEMBERS: Record<string, NewerMembers> = {
       'decapsulateKey',
     ],
   },
-  'Request#': { owner: Request.prototype, since: 26, methods: ['textStream'] },
-  'Response#': { owner: Response.prototype, since: 26, methods: ['textStream'] },
+  'Request#': { owner: Request.prototype, methods: ['textStream'] },
+  'Response#': { owner: Response.prototype, methods: ['textStream'] },
   'fs.Stats#': {
     owner: Stats.prototype,
-    since: 26,
     getters: ['atimeInstant', 'mtimeInstant', 'ctimeInstant', 'birthtimeInstant'],
   },
 }
 
 export function refuseNewerMembers(): void {
-  for (const [prefix, { owner, since, methods = [], getters = [] }] of Object.entries(
-    NEWER_MEMBERS,
-  ))
+  for (const [prefix, { owner, methods = [], getters = [] }] of Object.entries(NEWER_MEMBERS))
     for (const name of [...methods, ...getters]) {
       const refuse = unsupported(prefix + name, SKIP_ADVICE)
       Object.defineProperty(owner, name, {
         configurable: true,
         get() {
-          if (!isInProcess() || !hasNodeVersion(since)) return undefined
+          if (!isInProcess()) return undefined
           return getters.includes(name) ? refuse() : refuse
         },
         set(value) {

@@ -5,6 +5,7 @@ import { constants } from 'node:os'
 import { posix } from 'node:path'
 import { format, getSystemErrorName, parseEnv } from 'node:util'
 import { fromKeys } from '../../simulator/data/collections.ts'
+import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { loadAddon } from '../addons/native-addons.ts'
 import {
   currentProcess,
@@ -32,7 +33,7 @@ import { types } from './util-types.ts'
 const UID = 1_000
 
 /** Programs branch on the version, so by default it does not depend on the real one. */
-export function getNodeVersion({ nodeVersion = '20.19.0' }: LaunchConfig): string {
+export function getNodeVersion({ nodeVersion = '26.15.1' }: LaunchConfig): string {
   return nodeVersion.replace(/^v/, '')
 }
 
@@ -41,12 +42,14 @@ export const hasNodeVersion = (major: number): boolean =>
   Number.parseInt(getNodeVersion(currentProcess().launch), 10) >= major
 
 const componentVersions = {
-  v8: '11.3.244.8',
-  modules: '115',
-  uv: '1.46.0',
-  napi: '9',
-  openssl: '3.0.15',
-  zlib: '1.3.0',
+  v8: '14.6.202.34',
+  modules: '147',
+  uv: '1.52.1',
+  napi: '10',
+  openssl: '3.5.10',
+  zlib: '1.4.0',
+  brotli: '1.2.1',
+  zstd: '1.6.0',
 }
 
 /** A process is not root, so it cannot change its user or groups. */
@@ -85,7 +88,13 @@ export const processPrototype = {
     SKIP_ADVICE,
   ),
   config: { variables: {} },
-  features: {},
+  features: {
+    ...fromKeys(['uv', 'ipv6', 'tls', 'tls_alpn', 'tls_sni', 'tls_ocsp'], () => true),
+    ...fromKeys(['debug', 'inspector', 'openssl_is_boringssl', 'quic'], () => false),
+    cached_builtins: true,
+    require_module: true,
+    typescript: 'strip',
+  },
   nextTick,
   hrtime,
   get stdin() {
@@ -118,12 +127,7 @@ export const processPrototype = {
   unref: (handle?: Partial<Handle>) => handle?.unref?.(),
   threadCpuUsage: () => ({ user: 0, system: 0 }),
   ...fromKeys(
-    [
-      'addUncaughtExceptionCaptureCallback',
-      'assert',
-      'execve',
-      'setUncaughtExceptionCaptureCallback',
-    ],
+    ['addUncaughtExceptionCaptureCallback', 'execve', 'setUncaughtExceptionCaptureCallback'],
     (name) => unsupported(`process.${name}`, SKIP_ADVICE),
   ),
   memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
@@ -228,6 +232,9 @@ export const path = {
   ...posix,
   resolve,
   relative: (from: string, to: string) => posix.relative(resolve(from), resolve(to)),
+  // The first call loads a library that draws random placeholders, which no result contains.
+  matchesGlob: (file: string, pattern: string) =>
+    withoutDeterminismGuard(() => posix.matchesGlob(file, pattern)),
 }
 path.posix = path
 

@@ -40,7 +40,7 @@ export class Interface extends EventEmitter {
 
   write(chunk: Buffer | string): void {
     const text = this.#decoder.write(chunk)
-    const lines = text.split(text.includes('\r') ? /\r\n?|\n/ : '\n')
+    const lines = text.split(/[\r\u2028\u2029]/.test(text) ? /\r\n?|[\n\u2028\u2029]/ : '\n')
     if (this.#endedInCarriageReturn && text.startsWith('\n')) lines.shift()
     this.#endedInCarriageReturn = text.endsWith('\r')
     lines[0] = this.#partialLine + lines[0]
@@ -84,6 +84,10 @@ export class Interface extends EventEmitter {
     if (this.closed) return
     this.closed = true
     this.pause().emit('close')
+  }
+
+  [Symbol.dispose](): void {
+    this.close()
   }
 
   [Symbol.asyncIterator](): unknown {

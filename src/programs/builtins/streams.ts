@@ -8,12 +8,13 @@ import { libraryRequire } from '../../compiler/files.ts'
 import { unsupported } from '../emulated-process.ts'
 import { ProgramModules } from '../loader/modules.ts'
 import { ProjectImage } from '../loader/project-image.ts'
-import { type Coroutine, Iteration, spawn } from '../loop/coroutines.ts'
+import { type Coroutine, EmulatedAsyncGenerator, Iteration, spawn } from '../loop/coroutines.ts'
 import { nextTick } from '../loop/jobs.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { runtime } from '../realm/lowered-operations.ts'
 import { share } from '../realm/patches.ts'
 import { toBuffer } from '../sockets/packets.ts'
+import { createAbortError } from '../system-error.ts'
 import { exposeStreamState } from '../web/stream-state.ts'
 import { buffer } from './buffer.ts'
 import { EventEmitter } from './events.ts'
@@ -59,10 +60,12 @@ function loadSharedLibrary(name: string): unknown {
 }
 
 /**
- * `node:stream`, loaded from the `readable-stream` package so that it uses emulated promises and
- * behaves the same on every Node.js version.
+ * `node:stream`, loaded from the `readable-stream` package so that it uses emulated promises. The
+ * rest of this file brings it closer to Node.js 26.
  */
 export const stream = (loadSharedLibrary('readable-stream') as { Stream: typeof NodeStream }).Stream
+
+stream.setDefaultHighWaterMark(false, 65_536)
 
 let web: typeof WebStreams | undefined
 
@@ -70,8 +73,16 @@ let web: typeof WebStreams | undefined
 export function getWebStreams(): typeof WebStreams {
   // All processes use this library; `share` tracks a program's changes so that they can be
   // reverted.
-  web ??= share(exposeStreamState(loadSharedLibrary('web-streams-polyfill') as typeof WebStreams))
+  web ??= share(exposeStreamState(loadWebStreams()))
   return web
+}
+
+function loadWebStreams(): typeof WebStreams {
+  const library = loadSharedLibrary('web-streams-polyfill') as typeof WebStreams
+  // Its iterators do not inherit their disposal from the language's prototype.
+  Object.getPrototypeOf(new library.ReadableStream().values())[Symbol.asyncDispose] =
+    EmulatedAsyncGenerator.prototype[Symbol.asyncDispose]
+  return library
 }
 
 /** Converts an iterable to a web `ReadableStream`. */
@@ -81,14 +92,58 @@ export function toWeb(
   return getWebStreams().ReadableStream.from(source)
 }
 
+/** `Readable.toWeb`. With the type `bytes`, the result allows a BYOB reader. */
+export function toWebReadable(
+  source: NodeStream.Readable,
+  options?: { readonly type?: 'bytes' },
+): WebStreams.ReadableStream {
+  const chunks = source.on('error', () => {})[Symbol.asyncIterator]()
+  const pull = (controller: WebStreams.ReadableByteStreamController) =>
+    chunks.next().then(({ done, value }) => {
+      // A byte stream detaches the memory of a chunk, which other buffers may share.
+      const isBytes = Buffer.isBuffer(value) && !source.readableObjectMode
+      if (!done) return controller.enqueue(isBytes ? new Uint8Array(value) : value)
+      controller.close()
+      controller.byobRequest?.respond(0)
+    })
+  const cancel = (reason?: Error) => {
+    source.destroy(reason ?? createAbortError(AbortSignal.abort()))
+  }
+  return new (getWebStreams().ReadableStream)(
+    { type: options?.type as 'bytes', pull, cancel },
+    { highWaterMark: 0 },
+  )
+}
+
+Reflect.deleteProperty(stream.Readable.prototype, 'asIndexedPairs')
+
+for (const name of ['pause', 'resume'] as const) {
+  const change = stream.Readable.prototype[name]
+  stream.Readable.prototype[name] = function () {
+    return this.destroyed ? this : change.call(this)
+  }
+}
+
 // The `readable-stream` package omits these.
+Object.assign(stream.Writable.prototype, {
+  [Symbol.asyncDispose](this: NodeStream.Writable): Promise<void> {
+    if (!this.destroyed)
+      this.destroy(this.writableFinished ? undefined : createAbortError(AbortSignal.abort()))
+    return stream.promises.finished(this).catch((error) => {
+      if (error.name !== 'AbortError') throw error
+    })
+  },
+})
+
 Object.assign(stream.Readable, {
-  toWeb,
+  toWeb: toWebReadable,
   fromWeb: (source: AsyncIterable<unknown>, options?: object) =>
     stream.Readable.from(source, { objectMode: false, ...options }),
 })
 
 Object.assign(stream, {
+  // The package asks this whether a chunk is binary, as every typed array and `DataView` is.
+  _isUint8Array: ArrayBuffer.isView,
   setDefaultHighWaterMark: unsupported(
     'stream.setDefaultHighWaterMark',
     'give each stream its highWaterMark',

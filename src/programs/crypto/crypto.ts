@@ -1,6 +1,7 @@
 // `node:crypto` for simulated programs: its randomness comes from the seed of the run.
 
 import node from 'node:crypto'
+import type { Transform } from 'node:stream'
 import { promisify as nodePromisify } from 'node:util'
 import { mapValues } from '../../simulator/data/collections.ts'
 import {
@@ -9,10 +10,11 @@ import {
   promisify,
   withOptionalCallback,
 } from '../builtins/callbacks.ts'
-import { hasNodeVersion } from '../builtins/process.ts'
 import { stream } from '../builtins/streams.ts'
 import { currentProcess } from '../emulated-process.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { toBuffer } from '../sockets/packets.ts'
+import { createAbortError } from '../system-error.ts'
 import { CryptoKey, getKeyObject } from './crypto-key.ts'
 import { setDefaultEntropy } from './entropy.ts'
 import { randomBytes, randomFillSync, randomInt, randomUUID, randomUUIDv7 } from './random.ts'
@@ -73,27 +75,34 @@ function withCryptoKeys(original: AnyFunction): AnyFunction {
 }
 
 /**
- * Hashes and ciphers are native streams. Give them the emulated async iterator, since theirs uses
- * native promises.
+ * Hashes and ciphers are native streams. Give them the emulated async iterator and disposal,
+ * since theirs use native promises.
  */
 function withAsyncIterator(createStream: AnyFunction): AnyFunction {
   const { [Symbol.asyncIterator]: iterate } = stream.Readable.prototype
-  return (...args) =>
-    Object.assign(createStream(...args) as object, { [Symbol.asyncIterator]: iterate })
+  return (...args) => {
+    const native = createStream(...args) as Transform
+    return Object.assign(native, {
+      [Symbol.asyncIterator]: iterate,
+      [Symbol.asyncDispose]: () =>
+        native.destroyed && !native.readableEnded
+          ? TypedEmulatedPromise.reject(createAbortError(AbortSignal.abort()))
+          : TypedEmulatedPromise.resolve(native.destroy()).then(() => {}),
+    })
+  }
 }
 
-const ALGORITHMS_OF_NODE_24 =
+const UNSUPPORTED_ALGORITHMS =
   /^(AES-OCB|Argon2|ChaCha20|cSHAKE|KMAC|KT\d|ML-?(DSA|KEM)|SHA3|TurboSHAKE)/i
 
-/** In an earlier version, such an algorithm is unknown, as it is to `operation`. */
-function refuseNewerAlgorithms(operation: AnyFunction): AnyFunction {
+function refuseUnsupportedAlgorithms(operation: AnyFunction): AnyFunction {
   return (...args: unknown[]) => {
     const name = args
       .flatMap((arg) => [arg, Object(arg).hash])
       .map((algorithm) => Object(algorithm).name ?? algorithm)
-      .find((text) => typeof text === 'string' && ALGORITHMS_OF_NODE_24.test(text))
-    if (name !== undefined && hasNodeVersion(24))
-      currentProcess().abortUnsupported(`${name} in crypto.subtle`, 'use an algorithm of Node 20')
+      .find((text) => typeof text === 'string' && UNSUPPORTED_ALGORITHMS.test(text))
+    if (name !== undefined)
+      currentProcess().abortUnsupported(`${name} in crypto.subtle`, 'use another algorithm')
     return Reflect.apply(operation, null, args)
   }
 }
@@ -102,7 +111,9 @@ export const webcrypto = {
   getRandomValues: (target: ArrayBufferView) => randomFillSync(target),
   randomUUID,
   subtle: mapValues(subtleOperations, (operation, name) =>
-    promisify(withOptionalCallback(`crypto.subtle.${name}`, refuseNewerAlgorithms(operation))),
+    promisify(
+      withOptionalCallback(`crypto.subtle.${name}`, refuseUnsupportedAlgorithms(operation)),
+    ),
   ),
   CryptoKey,
 }

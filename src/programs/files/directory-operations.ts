@@ -4,6 +4,7 @@ import { posix } from 'node:path'
 import { type Callback, promisify, withOptionalCallback } from '../builtins/callbacks.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../loop/coroutines.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { createCodedError } from '../system-error.ts'
 import { contentOperations } from './content-operations.ts'
 import type { IoSteps } from './io-steps.ts'
@@ -38,6 +39,14 @@ export class Dir {
     return runLater(() => this.closeSync(), callback)
   }
 
+  [Symbol.dispose](): void {
+    this.#entries = null
+  }
+
+  [Symbol.asyncDispose](): unknown {
+    return this.#entries === null ? TypedEmulatedPromise.resolve() : this.close()
+  }
+
   [Symbol.asyncIterator](): EmulatedAsyncGenerator {
     return new EmulatedAsyncGenerator(this.#iterate())
   }
@@ -70,6 +79,11 @@ function* opendir(path: Path, options?: { readonly recursive?: boolean }): IoSte
   getOpenFiles().resolveDirectory(path, 'opendir')
   const recursive = options?.recursive === true
   return new Dir(path, metadataReads.readdir(path, { withFileTypes: true, recursive }))
+}
+
+/** Returns the arguments with which `rm` removes a temporary folder, also after a `chdir`. */
+export function getRemovalArgs(folder: string): unknown[] {
+  return [posix.resolve(getOpenFiles().cwd, folder), { recursive: true, force: true }]
 }
 
 interface CopyOptions {

@@ -1,12 +1,15 @@
 // `node:fs/promises` on the simulated disk.
 
+import type { FileReadResult } from 'node:fs/promises'
 import { fromKeys } from '../../simulator/data/collections.ts'
 import { EventEmitter } from '../builtins/events.ts'
 import { guardOptions } from '../builtins/option-guards.ts'
 import { Interface } from '../builtins/readline.ts'
+import { stream, toWebReadable } from '../builtins/streams.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { share } from '../realm/patches.ts'
 import { chunkedWrites } from './chunked-writes.ts'
+import { getRemovalArgs } from './directory-operations.ts'
 import { callWithPromise, type FsOperation, fsOperations } from './dispatch.ts'
 import { fileConstants } from './file-constants.ts'
 import {
@@ -24,6 +27,7 @@ function callOperation(name: string, args: unknown[]): Promise<unknown> {
 
 class FileHandle extends EventEmitter implements StreamOwner {
   fd: number
+  declare readonly read: () => Promise<FileReadResult<Buffer>>
   readonly #streams: StreamOwner[typeof openStreams] = new Set()
   /** The result of a `close` that waits for the streams. */
   #closing: Promise<unknown> | undefined
@@ -81,7 +85,7 @@ class FileHandle extends EventEmitter implements StreamOwner {
     this.#closing = new TypedEmulatedPromise((resolve) => {
       this.#finishClosing = resolve
     })
-    for (const stream of this.#streams) stream.close()
+    for (const each of this.#streams) each.close()
     this.emit('close')
     return this.#closing
   }
@@ -92,6 +96,20 @@ class FileHandle extends EventEmitter implements StreamOwner {
 
   createWriteStream(options?: object): NodeJS.WritableStream {
     return createWriteStream('', { ...options, fd: this })
+  }
+
+  readableWebStream({ autoClose = false } = {}): object {
+    const source = new stream.Readable({
+      highWaterMark: 0,
+      read: () =>
+        this.read().then(
+          ({ buffer, bytesRead }) =>
+            source.push(bytesRead > 0 ? buffer.subarray(0, bytesRead) : null),
+          (error: Error) => source.destroy(error),
+        ),
+    })
+    if (autoClose) source.once('close', () => this.close())
+    return toWebReadable(source, { type: 'bytes' })
   }
 
   readLines(options?: object): Interface {
@@ -121,6 +139,12 @@ export const fsPromises = {
       (...args: unknown[]) =>
         callOperation(name, args),
   ),
+  mkdtempDisposable: (...args: unknown[]): Promise<object> =>
+    callOperation('mkdtemp', args).then((path) => {
+      const removal = getRemovalArgs(path as string)
+      const remove = () => callOperation('rm', [...removal])
+      return { path, remove, [Symbol.asyncDispose]: remove }
+    }),
   open: (...args: unknown[]): Promise<unknown> =>
     callWithPromise('open', args).then((fd) => new FileHandle(fd as number)),
 }

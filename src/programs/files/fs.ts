@@ -1,11 +1,12 @@
 import { promisify } from 'node:util'
 import { requireFunction, toCallbackArgs } from '../builtins/callbacks.ts'
 import { currentProcess } from '../emulated-process.ts'
-import { Dir } from './directory-operations.ts'
+import { Dir, getRemovalArgs } from './directory-operations.ts'
 import { callSync, callWithCallback, callWithPromise, fsOperations } from './dispatch.ts'
 import { fileConstants } from './file-constants.ts'
 import { createReadStream, createWriteStream, ReadStream, WriteStream } from './file-streams.ts'
 import { watch } from './file-watcher.ts'
+import { requireRmdirOptions } from './metadata-operations.ts'
 import { getOpenFiles, type Path } from './open-files.ts'
 import { unwatchFile, watchFile } from './stat-watcher.ts'
 import { Dirent, Stats } from './stats.ts'
@@ -16,6 +17,7 @@ function createExports(name: string): [string, unknown][] {
   const callbackForm = (...args: unknown[]) => {
     const callback = name === 'close' ? (args[1] ?? (() => {})) : args.pop()
     requireFunction(callback)
+    if (name === 'rmdir') requireRmdirOptions(args[1])
     callWithCallback(name, args, callback)
   }
   Object.assign(callbackForm, {
@@ -33,10 +35,12 @@ function createExports(name: string): [string, unknown][] {
 export const fs = {
   ...Object.fromEntries(Object.keys(fsOperations).flatMap(createExports)),
   constants: fileConstants,
-  F_OK: fileConstants.F_OK,
-  R_OK: fileConstants.R_OK,
-  W_OK: fileConstants.W_OK,
-  X_OK: fileConstants.X_OK,
+  mkdtempDisposableSync(...args: unknown[]): object {
+    const path = callSync('mkdtemp', args) as string
+    const removal = getRemovalArgs(path)
+    const remove = () => callSync('rm', removal)
+    return { path, remove, [Symbol.dispose]: remove }
+  },
   Dir,
   Dirent,
   Stats,

@@ -110,6 +110,13 @@ function truncate(file: NamedFile, size: number): void {
   getOpenFiles().volume.truncate(file, Math.max(0, size))
 }
 
+export function requireRmdirOptions(options: unknown): void {
+  const { recursive } = Object(options)
+  if (recursive === undefined) return
+  const message = `The property 'options.recursive' is no longer supported. Received ${recursive}`
+  throw createCodedError('ERR_INVALID_ARG_VALUE', message, TypeError)
+}
+
 function rm(path: Path, options: Options): void {
   const files = getOpenFiles()
   if (options?.force && !files.peek(path, false)) return
@@ -181,10 +188,8 @@ export const metadataWrites = {
     return path
   },
   rmdir(path: Path, options: Options): void {
-    if (
-      getOpenFiles().resolveDirectory(path, 'rmdir', false).inode.entries.size > 0 &&
-      !options?.recursive
-    )
+    requireRmdirOptions(options)
+    if (getOpenFiles().resolveDirectory(path, 'rmdir', false).inode.entries.size > 0)
       throw createFileError('ENOTEMPTY', 'rmdir', pathToString(path))
     rm(path, { recursive: true })
   },

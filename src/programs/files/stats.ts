@@ -28,7 +28,7 @@ for (const other of ['BlockDevice', 'CharacterDevice', 'FIFO', 'Socket'])
 export class Dirent extends FileTypeChecks {
   constructor(inode: Inode, name: string, parentPath: string) {
     super(inode)
-    Object.assign(this, { name, parentPath, path: parentPath })
+    Object.assign(this, { name, parentPath })
   }
 }
 

@@ -319,10 +319,15 @@ export class ProgramModules {
       const instance = source && this.load(source, parent)
       const exports = instance === undefined ? builtin : instance.exports
       const { importedNames, honoursEsModule = false } = from.compiled
+      const isScript = source && !honoursEsModule && !source.virtualPath.endsWith('.json')
       const namespace =
         instance?.[isEsModule] && Object(exports).__esModule
           ? getNamespace(instance, !importedNames?.[specifier])
-          : wrapCommonJs(exports, honoursEsModule || this.environment.isFake?.(specifier) === true)
+          : wrapCommonJs(
+              exports,
+              honoursEsModule || this.environment.isFake?.(specifier) === true,
+              isScript ? ['default', 'module.exports'] : undefined,
+            )
       resolveWith(promise, instance?.evaluation?.then(() => namespace) ?? namespace)
       this.lastImport = { promise, instance, namespace }
     } catch (error) {

@@ -89,6 +89,10 @@ export class EmulatedAsyncGenerator {
     return this.#request('return', value)
   }
 
+  [Symbol.asyncDispose](): EmulatedPromise {
+    return this.return().then(() => {})
+  }
+
   [Symbol.asyncIterator](): this {
     return this
   }

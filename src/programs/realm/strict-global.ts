@@ -5,16 +5,7 @@ import { currentProcess, isInProcess } from '../emulated-process.ts'
  * install their polyfills.
  */
 const OPTIONAL_GLOBALS =
-  /^(Performance(Entry|Mark|Measure|ObserverEntryList|ResourceTiming)?|(Subtle)?Crypto|(Close|Error)Event|EventSource|[Nn]avigator|URLPattern|(Async)?DisposableStack|Float16Array|(local|session)?Storage|QuotaExceededError)$/
-
-/** The globals that a program has from `nodeVersion` 24 on. */
-export const GLOBALS_OF_NODE_24 = ['URLPattern', 'DisposableStack', 'Float16Array']
-
-function getAdvice(name: string): string {
-  return name === 'navigator' || GLOBALS_OF_NODE_24.includes(name)
-    ? 'try the option nodeVersion, or load a polyfill'
-    : 'load a polyfill'
-}
+  /^(Performance(Entry|Mark|Measure|ObserverEntryList|ResourceTiming)?|EventSource|(local|session)?Storage)$/
 
 /** Returns a proxy of a global object that throws for missing properties, as a variable does. */
 export function createStrictGlobal(global: object): object {
@@ -26,7 +17,7 @@ export function createStrictGlobal(global: object): object {
       return currentProcess().gaps.throwCatchable(
         error,
         `the global ${String(name)}`,
-        getAdvice(String(name)),
+        'load a polyfill',
       )
     },
     set: (_, name, value) => Reflect.set(global, name, value),

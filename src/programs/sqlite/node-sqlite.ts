@@ -188,6 +188,7 @@ class StatementSync {
     defineMethods(
       StatementSync,
       [
+        'close',
         'columns',
         'setAllowBareNamedParameters',
         'setAllowUnknownNamedParameters',
@@ -196,6 +197,10 @@ class StatementSync {
       ],
       (self, name, args) => callNative(self.#native, name, ...args),
     )
+  }
+
+  [Symbol.dispose](): void {
+    Reflect.get(this.#native, Symbol.dispose).call(this.#native)
   }
 
   get sourceSQL(): string {

@@ -5,8 +5,8 @@ import { join, resolve } from 'node:path'
 import { startCleaner } from '../../processes/cleaner.ts'
 
 /**
- * Removes a folder when its input closes. On Node 24, `rmSync` stops without an error if a file
- * vanishes meanwhile, as a journal does when a terminated thread's database is closed.
+ * Removes a folder when its input closes. `rmSync` may stop without an error if a file vanishes
+ * meanwhile, as a journal does when a terminated thread's database is closed.
  */
 const CLEANER_SCRIPT = `process.stdin.resume().on('close', () => {
   const [fs, folder] = [require('node:fs'), process.argv[1]]

@@ -3,7 +3,7 @@
 
 import type { Duplex, Writable } from 'node:stream'
 import type * as WebStreams from 'node:stream/web'
-import { getWebStreams, stream, toWeb } from '../builtins/streams.ts'
+import { getWebStreams, stream, toWebReadable } from '../builtins/streams.ts'
 import { syncsOnClose } from '../files/file-streams.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
 
@@ -38,7 +38,7 @@ function fromWebWritable(target: WebStreams.WritableStream, options?: object): W
 }
 
 export function toWebPair(duplex: Duplex): WebStreams.ReadableWritablePair {
-  return { readable: toWeb(duplex), writable: toWebWritable(duplex) }
+  return { readable: toWebReadable(duplex), writable: toWebWritable(duplex) }
 }
 
 /** Adds `toWeb` and `fromWeb` to `Writable` and `Duplex`. */

@@ -71,7 +71,10 @@ function createCodecPair(classByFormat: Record<string, string>, format: string) 
 class CompressionStream extends StreamPair {
   constructor(format: string) {
     super(
-      createCodecPair({ gzip: 'Gzip', deflate: 'Deflate', 'deflate-raw': 'DeflateRaw' }, format),
+      createCodecPair(
+        { gzip: 'Gzip', deflate: 'Deflate', 'deflate-raw': 'DeflateRaw', brotli: 'BrotliCompress' },
+        format,
+      ),
     )
   }
 }
@@ -79,7 +82,15 @@ class CompressionStream extends StreamPair {
 class DecompressionStream extends StreamPair {
   constructor(format: string) {
     super(
-      createCodecPair({ gzip: 'Gunzip', deflate: 'Inflate', 'deflate-raw': 'InflateRaw' }, format),
+      createCodecPair(
+        {
+          gzip: 'Gunzip',
+          deflate: 'Inflate',
+          'deflate-raw': 'InflateRaw',
+          brotli: 'BrotliDecompress',
+        },
+        format,
+      ),
     )
   }
 }

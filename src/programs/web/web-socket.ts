@@ -16,7 +16,7 @@ import { removeBrackets } from '../sockets/addresses.ts'
 import { fromLatin1, toBuffer, toLatin1 } from '../sockets/packets.ts'
 import type { Socket } from '../sockets/socket.ts'
 import { Blob, getBlobBytes } from './blob.ts'
-import { defineEventHandlers, MessageEvent } from './events.ts'
+import { CloseEvent, defineEventHandlers, ErrorEvent, MessageEvent } from './events.ts'
 
 const states = { CONNECTING: 0, OPEN: 1, CLOSING: 2, CLOSED: 3 }
 const closeCodes = { noStatus: 1_005, abnormal: 1_006 }
@@ -181,7 +181,7 @@ export class WebSocket extends EventTarget {
     if (this.readyState === states.CLOSED) return
     ;(this.#socket ?? this.#request).destroy()
     const message = 'Received network error or non-101 status code.'
-    this.#finish(Object.assign(new Event('error'), { message, error: new Error(message) }))
+    this.#finish(new ErrorEvent('error', { message, error: new Error(message) }))
   }
 
   #finish(errorEvent?: Event): void {
@@ -196,7 +196,7 @@ export class WebSocket extends EventTarget {
           ? closeCodes.noStatus
           : payload.readUInt16BE()
     const details = { code, reason: payload?.toString('utf8', 2) ?? '', wasClean: payload !== null }
-    this.dispatchEvent(Object.assign(new Event('close'), details))
+    this.dispatchEvent(new CloseEvent('close', details))
   }
 }
 for (const target of [WebSocket, WebSocket.prototype]) Object.assign(target, states)

@@ -2,21 +2,14 @@ import { execFileSync } from 'node:child_process'
 import { expect, it } from 'vitest'
 import { runProgram, writeTempFile } from '../inline-programs.ts'
 
-const run = (code: string, nodeVersion = '26.15.0') =>
-  runProgram(writeTempFile(code), { nodeVersion })
+const run = (code: string) => runProgram(writeTempFile(code))
 
 it.for([
   ['crypto.subtle.getPublicKey', 'crypto.subtle.getPublicKey'],
   ['Response#textStream', "new Response('').textStream"],
   ['fs.Stats#mtimeInstant', "require('fs').statSync('.').mtimeInstant"],
-])('%s is refused on Node 26, and missing on Node 20', ([name, member]) => {
+])('%s is refused', ([name, member]) => {
   expect(() => run(`${member}()`)).toThrow(`got ${name};`)
-  expect(run(`console.log(typeof ${member})`, '20.19.0')).toEqual(['undefined'])
-})
-
-it('a request has no signal on Node 20', () => {
-  const code = "console.log(typeof new (require('http').IncomingMessage)().signal)"
-  expect(run(code, '20.19.0')).toEqual(['undefined'])
 })
 
 it("a message's signal is aborted when Node's is", { tags: 'slow' }, () => {
@@ -58,16 +51,16 @@ it('a program may assign its own signal to a request', () => {
   expect(run(code)).toEqual(['1'])
 })
 
-it('a newer algorithm is refused on Node 26, and unknown on Node 20', () => {
+it('an algorithm that is not emulated is refused', () => {
   const code =
     "crypto.subtle.digest('SHA3-256', Buffer.alloc(1)).catch(({ name }) => console.log(name))"
   expect(() => run(code)).toThrow('got SHA3-256 in crypto.subtle;')
-  expect(run(code, '20.19.0')).toEqual(['NotSupportedError'])
 })
 
 it.for([
   ['zlib.ZipFile.openSync', "require('zlib').ZipFile.openSync('a')"],
   ['worker_threads.locks.request', "require('worker_threads').locks.request('a')"],
+  ['navigator.locks.request', "navigator.locks.request('a')"],
   ['process.addUncaughtExceptionCaptureCallback', 'process.addUncaughtExceptionCaptureCallback()'],
   ['process.report.writeReport', 'process.report.writeReport()'],
 ])('%s is refused by name', ([name, code]) => expect(() => run(code!)).toThrow(`got ${name};`))

@@ -69,8 +69,7 @@ await each({
     return [
       privateKey.usages,
       publicKey.algorithm,
-      // Up to Node 22, this is an `InvalidAccessException`, which the standard does not have.
-      (await failure(() => subtle.exportKey('jwk', privateKey))).replace('Exception', 'Error'),
+      await failure(() => subtle.exportKey('jwk', privateKey)),
     ]
   },
   async 'the range of randomFillSync'(see) {

@@ -56,8 +56,7 @@ it('installed modules link as compiled ones do, and as in Node', () => {
     'late.mjs': `console.log('late'); for await (const x of [1]); export default (1, 2) // the end`,
   })
   const real = execFileSync(process.execPath, [main], { encoding: 'utf8', env: {} })
-  // Node 24 gives CommonJS one more export than Node 20, which programs see by default.
-  expect(output).toEqual(real.replace('module.exports,', '').trimEnd().split('\n'))
+  expect(output).toEqual(real.trimEnd().split('\n'))
 })
 
 it('installed modules have the stacks of compiled ones', () => {
