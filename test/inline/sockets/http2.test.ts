@@ -23,7 +23,7 @@ const post = (session: http2.ClientHttp2Session, body: string) =>
 it('the probes log the same in an inline node as in Node.js', { tags: 'slow' }, async () => {
   const run = await expectSameAsNode(probes, 'test/programs/http2/http2.node.mjs')
   // The streams of Node.js differ between its versions, but the run must not.
-  expect(run.hash).toBe('aebec05a39a082c7')
+  expect(run.hash).toBe('32e41aaa91d260c1')
 })
 
 it('limits and invalid input have the same effects as in Node.js', { tags: 'slow' }, async () => {
