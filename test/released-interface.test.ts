@@ -340,6 +340,9 @@ describe('the further files of 059eb116a', { tags: 'slow' }, () => {
 
 describe('the further files of 591f374d0', { tags: 'slow' }, () => {
   const readReleased = (name: string) => read(name, '591f374d0')
+  // The upload's write stream now buffers 64 KiB, as in Node.js 26, and not 16 KiB.
+  const readCurrentHashes = (name: string) =>
+    splitLines(readReleased(name).replace('upload: e0f640c35cc6befd', 'upload: 7e1e595757830201'))
 
   test.for([
     ['streams, files, an inline fetch, timers and a loop', 'further'],
@@ -348,7 +351,7 @@ describe('the further files of 591f374d0', { tags: 'slow' }, () => {
     const file = `${name}.test.ts`
     const project = createProjectWithPrograms('591f374d0')
     const stderr = runInlineTests(project, file, readReleased(`${file}.txt`))
-    expect(listHashes(stderr)).toEqual(splitLines(readReleased(`${name}-hashes.txt`)))
+    expect(listHashes(stderr)).toEqual(readCurrentHashes(`${name}-hashes.txt`))
     for (const title of readdirSync(`test/released/591f374d0/__failures__/${file}`))
       expect(stderr).toMatch(new RegExp(`saved failure.*${title}.*\\.json.* fails`, 'i'))
   })
@@ -358,7 +361,7 @@ describe('the further files of 591f374d0', { tags: 'slow' }, () => {
     rmSync(resolve(project.folder, '__failures__'), { recursive: true })
     project.write('tokens.json', readReleased('inline-tokens.json'))
     const stderr = runInlineTests(project, 'further.test.ts', readReleased('further.test.ts.txt'))
-    expect(listHashes(stderr)).toEqual(splitLines(readReleased('further-hashes.txt')))
+    expect(listHashes(stderr)).toEqual(readCurrentHashes('further-hashes.txt'))
   })
 
   test.for([
