@@ -175,7 +175,7 @@ export const BUILTIN_SPECS: Record<string, BuiltinSpec> = {
       register: () => warnOfIgnoredHooks('module.register'),
       registerHooks() {
         warnOfIgnoredHooks('module.registerHooks')
-        return { deregister() {} }
+        return { deregister() {}, [Symbol.dispose]() {} }
       },
       // The members of built-in modules are read at each use, and nothing is compiled twice.
       syncBuiltinESMExports() {},

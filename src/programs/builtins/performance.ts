@@ -159,6 +159,7 @@ function monitorEventLoopDelay({ resolution = 10 } = {}): object {
   return Object.assign(histogram, {
     enable: () => setEnabled(true),
     disable: () => setEnabled(false),
+    [Symbol.dispose]: () => setEnabled(false),
     reset() {
       reset()
       setEnabled(isEnabled)

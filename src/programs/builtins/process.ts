@@ -37,10 +37,6 @@ export function getNodeVersion({ nodeVersion = '26.15.1' }: LaunchConfig): strin
   return nodeVersion.replace(/^v/, '')
 }
 
-/** Whether the running program reports this major version of Node.js, or a later one. */
-export const hasNodeVersion = (major: number): boolean =>
-  Number.parseInt(getNodeVersion(currentProcess().launch), 10) >= major
-
 const componentVersions = {
   v8: '14.6.202.34',
   modules: '147',

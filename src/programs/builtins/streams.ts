@@ -1,5 +1,6 @@
 // The stream modules of Node.js, on the emulated event loop.
 
+import { readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import type NodeStream from 'node:stream'
 import type * as WebStreams from 'node:stream/web'
@@ -24,7 +25,10 @@ import { queueMicrotask, timers } from './timers.ts'
  * Loads a package through the program loader, once for all processes. The package must have no
  * module-level state.
  */
-function loadSharedLibrary(name: string): unknown {
+function loadSharedLibrary(
+  name: string,
+  amend?: (virtualPath: string) => string | undefined,
+): unknown {
   const process = { nextTick, env: {} }
   const global = {
     ...timers,
@@ -52,6 +56,7 @@ function loadSharedLibrary(name: string): unknown {
     image,
     global: Object.assign(global, { globalThis: global }),
     getBuiltin: (specifier) => provided[specifier.replace(/\/$/, '')],
+    ...(amend && { readWrittenFile: amend }),
     // The library is trusted not to modify shared objects, so replace the write-tracking helpers
     // with the identity function (`same`).
     runtime: { ...runtime, changing: runtime.same, reflecting: runtime.same },
@@ -60,10 +65,25 @@ function loadSharedLibrary(name: string): unknown {
 }
 
 /**
+ * In Node.js 26, `read()` returns one chunk unless the stream decodes text, whereas the package
+ * joins all that it has buffered. The function that decides this is private, so its text is changed.
+ */
+function amendRead(virtualPath: string): string | undefined {
+  if (!virtualPath.endsWith('/streams/readable.js')) return undefined
+  const path = libraryRequire.resolve('readable-stream/lib/internal/streams/readable.js')
+  return readFileSync(path, 'utf8').replace(
+    'if (state.flowing && state.length)',
+    'if ((state.flowing || !state.decoder) && state.length)',
+  )
+}
+
+/**
  * `node:stream`, loaded from the `readable-stream` package so that it uses emulated promises. The
  * rest of this file brings it closer to Node.js 26.
  */
-export const stream = (loadSharedLibrary('readable-stream') as { Stream: typeof NodeStream }).Stream
+export const stream = (
+  loadSharedLibrary('readable-stream', amendRead) as { Stream: typeof NodeStream }
+).Stream
 
 stream.setDefaultHighWaterMark(false, 65_536)
 

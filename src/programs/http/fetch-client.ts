@@ -129,8 +129,9 @@ export function sendRequest(
           statusText: incoming.statusMessage!,
           rawHeaders: incoming.rawHeaders,
         },
+        // Asking for more than an ended stream holds returns all of its chunks, and ends it.
         incoming.complete
-          ? (incoming.read() ?? Buffer.alloc(0))
+          ? (incoming.read(incoming.readableLength + 1) ?? Buffer.alloc(0))
           : createBodyStream(incoming, signal, findCause),
       ),
     ),

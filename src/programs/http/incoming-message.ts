@@ -1,5 +1,4 @@
 import { addListeners } from '../builtins/listeners.ts'
-import { hasNodeVersion } from '../builtins/process.ts'
 import { stream } from '../builtins/streams.ts'
 import { isInProcess } from '../emulated-process.ts'
 import { jobs, nextTick } from '../loop/jobs.ts'
@@ -61,9 +60,9 @@ export class IncomingMessage extends stream.Readable {
     Object.defineProperty(this, 'client', { value, ...ownAttributes })
   }
 
-  /** Is aborted if the connection closes before the exchange is complete. Node.js 26 added it. */
+  /** Is aborted if the connection closes before the exchange is complete. */
   get signal(): AbortSignal | undefined {
-    if (!(#controller in this) || !isInProcess() || !hasNodeVersion(26)) return undefined
+    if (!(#controller in this) || !isInProcess()) return undefined
     if (this.#controller === null) {
       const controller = new AbortController()
       this.#controller = controller

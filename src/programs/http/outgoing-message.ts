@@ -4,7 +4,7 @@ import { type Done, Socket } from '../sockets/socket.ts'
 import { createCodedError, createInvalidArgTypeError } from '../system-error.ts'
 import { formatHeaderLines, type HeaderValue, OutgoingHeaders } from './outgoing-headers.ts'
 
-const highWaterMark = 16_384
+const highWaterMark = 65_536
 
 interface QueuedWrite {
   /** In Latin-1. */

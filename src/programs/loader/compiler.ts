@@ -97,7 +97,14 @@ export function compileScript(path: string, text: string): Compiled {
  * @throws SyntaxError if the text is not valid.
  */
 export function compileWrittenFile(path: string, text: string): Compiled {
-  return link(path, translate(path, text, new InputTracker(), false), {})
+  const translateText = (read: InputTracker) => translate(path, text, read, false)
+  if (!isInstalled(path)) return link(path, translateText(new InputTracker()), {})
+  // Every start compiles an amended file of `readable-stream`.
+  return link(
+    path,
+    withCache(`${loweringVersion}\n${path}\n${hashText(text)}`, translateText).value,
+    {},
+  )
 }
 
 /** Turns lowered code into a function. */
