@@ -2,10 +2,12 @@
 // `Incarnation` is a simulated node from one start until its next crash.
 
 import nodeCrypto from 'node:crypto'
+import { posix, win32 } from 'node:path'
 import { formatUuid } from '../../programs/crypto/uuid.ts'
 import { startLocalWork } from '../../programs/loop/local-work.ts'
 import type { Random } from '../../simulator/kernel/random.ts'
 import type { Incarnation } from '../run/incarnation.ts'
+import { runOutsideNodes } from '../run/ownership.ts'
 import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
 import { readWallClock } from './clocks.ts'
 import { getPoolStream, observeDraw } from './random-pools.ts'
@@ -94,6 +96,9 @@ function randomInt(node: Incarnation, [first, second]: [number, number?]): numbe
 
 export function wrapRandomness(): void {
   wrapFunctions(Math, 'Math.', { random: (node) => node.instance.ctx.random.bits() / 2 ** 32 })
+  // The first call loads a library that draws random placeholders, which would shift only that run.
+  for (const flavor of [posix, win32])
+    wrapFunctions(flavor, 'path.', { matchesGlob: (_node, _args, call) => runOutsideNodes(call) })
   wrapFunctions(crypto, 'crypto.', { randomUUID })
   wrapFunctions(nodeCrypto, 'crypto.', {
     randomUUID,
