@@ -64,9 +64,9 @@ export interface Tolerance {
    */
   readonly overlappingChanges?: boolean
   /**
-   * Even in a run without faults, a request that has taken effect may never settle. Only
+   * Whether a request may never settle. If false, every request to a healthy server must settle after
+   * the faults. If unset, only a write with a visible effect must, in a run without faults. Only
    * `checkConformance` checks that.
-   * @defaultValue false
    */
   readonly hangingRequests?: boolean
 }

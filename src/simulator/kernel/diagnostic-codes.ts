@@ -295,7 +295,7 @@ export const diagnosticCases = {
     subject: '<input>',
     level: { whole: 'error', part: 'error', sample: 'warn' },
     meaning:
-      'Something that the test declares was never tried: its `operations` were always empty, no program exposed its `state`, `verify` has no bound for the crashes under `faults`, or the faults of an inline test met no call or message.',
+      'Something that the test declares was never tried: its `operations` were always empty, no program exposed its `state`, no server of a store reported its `members`, `verify` has no bound for the crashes under `faults`, or the faults of an inline test met no call or message.',
   },
   'unknown-host': {
     code: 'not-exercised',
