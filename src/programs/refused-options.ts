@@ -18,6 +18,7 @@ export type OptionRules = Readonly<
 const isEmpty = (list: ArrayLike<unknown>) => list.length === 0
 const isNoFunction = (value: unknown) => typeof value !== 'function'
 const isUtf8 = (value: unknown) => typeof value !== 'string' || /^utf-?8$/i.test(value)
+const isObservable = (type: unknown) => !/^(dns|http2?|net|resource)$/.test(String(type))
 const namesNoProxy = (env: Options) =>
   !(env.HTTP_PROXY || env.http_proxy || env.HTTPS_PROXY || env.https_proxy)
 
@@ -77,12 +78,13 @@ const REFUSED_OPTIONS: readonly (readonly [RegExp, OptionRules])[] = [
   [/^stream\.Duplex\.toWeb$/, { readableType: null }],
   [
     /^perf_hooks\.PerformanceObserver#observe$/,
-    { buffered: (isOn, { type }) => !isOn || (type !== 'mark' && type !== 'measure') },
+    {
+      buffered: (isOn, { type }) => !isOn || (type !== 'mark' && type !== 'measure'),
+      type: isObservable,
+      entryTypes: (types: readonly unknown[]) => [...types].every(isObservable),
+    },
   ],
-  [
-    /^readline.*\.(createInterface|Interface|Interface#question)$/,
-    { signal: null, terminal: false },
-  ],
+  [/^readline.*\.(createInterface|Interface)$/, { terminal: false }],
   [
     /^vm\./,
     { contextCodeGeneration: null, importModuleDynamically: isNoFunction, microtaskMode: null },
@@ -97,7 +99,7 @@ export function findOptionRules(api: string): OptionRules | undefined {
 }
 
 /**
- * Other arguments have such keys too: a path may have a `buffer`, an input stream a `signal`, and a
+ * Other arguments have such keys too: a path may have a `buffer`, an input stream a `terminal`, and a
  * proxy that is the sandbox of `vm` any key.
  */
 const isOptions = (arg: unknown): arg is Options =>

@@ -156,12 +156,12 @@ export const acceptedOptions: readonly AcceptedOptions[] = [
   // It reports no delay.
   { apis: /^perf_hooks\.monitorEventLoopDelay$/, harmless: 'resolution samplePerIteration' },
   { apis: /^perf_hooks\.Performance#m\w+$/, imitated: 'detail duration end start startTime' },
-  { apis: /^perf_hooks\.PerformanceObserver#observe$/, imitated: 'entryTypes type' },
   // `ctor` only shortens the warning's stack.
   { apis: /^process\.(Process#)?emitWarning$/, imitated: 'code detail type', harmless: 'ctor' },
+  { apis: /^readline.*\.Interface#question$/, imitated: 'signal' },
   {
     apis: /^readline.*\.(createInterface|Interface)$/,
-    imitated: 'input output prompt',
+    imitated: 'input output prompt signal',
     // They need a terminal, but for `crlfDelay`, which packages set to the imitated `Infinity`.
     harmless: `completer crlfDelay escapeCodeTimeout history historySize removeHistoryDuplicates
       tabSize`,

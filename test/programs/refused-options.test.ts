@@ -73,8 +73,10 @@ it('every option of an emulated function is imitated, harmless or refused', {
 /** For the options that `'other'` would not break. */
 const refusedValues: Record<string, string> = {
   buffered: "true, type: 'mark'",
+  entryTypes: "['gc', 'http']",
   importModuleDynamically: '() => {}',
   proxyEnv: "{ HTTP_PROXY: 'http://proxy' }",
+  type: "'dns'",
 }
 
 it('every function refuses its options in the table', { tags: 'slow' }, async () => {
@@ -100,6 +102,7 @@ it('every function refuses its options in the table', { tags: 'slow' }, async ()
 })
 
 it.for([
+  ['the option referrer of fetch', "fetch('http://localhost', { referrer: 'http://localhost/a' })"],
   [
     'the option blockList of net.connect',
     'net.connect({ port: 1, blockList: new net.BlockList() })',

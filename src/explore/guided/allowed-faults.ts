@@ -92,7 +92,7 @@ export function listPrograms({ nodes }: Scenario): string[] {
   return Object.keys(nodes).filter((id) => nodes[id]!.definition.isReal)
 }
 
-/** Lists the real servers among the nodes, as `PostgreSQL 15.4, Node.js 22.1.0`. */
+/** Lists the real servers among the nodes, as `PostgreSQL 15.4, Node.js 26.1.0`. */
 export function listDatabases({ nodes }: Scenario): string[] {
   return Object.values(nodes).flatMap(({ definition }) => definition.database?.version ?? [])
 }

@@ -176,7 +176,7 @@ export function refuseRealClients<Result>(runTest: () => Result, isFirstSlice: b
   if (isHermetic) return suspendCauses(runTest, false)
   if (missingInternals.length > 0)
     throw new UsageError(
-      `lightcone cannot keep this test from reaching real servers, because this runtime (${process.version}) lacks ${missingInternals.join(', ')}. Remove allowRealServers() and LIGHTCONE_REAL_SERVERS, or use Node.js 20 to 26.`,
+      `lightcone cannot keep this test from reaching real servers, because this runtime (${process.version}) lacks ${missingInternals.join(', ')}. Remove allowRealServers() and LIGHTCONE_REAL_SERVERS, or use Node.js 26.`,
       { code: 'unsupported-feature' },
     )
   if (isFirstSlice) destinations.clear()

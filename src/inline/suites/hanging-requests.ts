@@ -117,5 +117,5 @@ export function describeOpenRequests(tried: ReadonlySet<string>, tolerates: Tole
   const count = sumBy(labels, (label) => Number.parseInt(label.slice(countLabel.length), 10))
   if (count === 0) return 'No request to a healthy server stayed open.'
   const advice = ' To demand that all settle, set tolerates: { hangingRequests: false }.'
-  return `${pluralize(count, 'request')} to healthy servers stayed open.${tolerates.hangingRequests ? '' : advice}`
+  return `${pluralize(count, 'request')} to healthy servers stayed open until the end of a run, and may only be slow.${tolerates.hangingRequests ? '' : advice}`
 }

@@ -76,6 +76,17 @@ export class AsyncLocalStorage {
     jobs.context = new Map(jobs.context).set(this, store)
   }
 
+  withScope(store: unknown): object {
+    const previous = this.getStore()
+    let isActive = true
+    const dispose = () => {
+      if (isActive) this.enterWith(previous)
+      isActive = false
+    }
+    this.enterWith(store)
+    return { dispose, [Symbol.dispose]: dispose }
+  }
+
   disable(): void {
     const context = new Map(jobs.context)
     context.delete(this)

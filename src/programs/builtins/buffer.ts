@@ -15,5 +15,4 @@ export const buffer = {
     allocUnsafe: (size: number) => Uint8Array.prototype.fill.call(Buffer.allocUnsafe(size), 0),
     allocUnsafeSlow: (size: number) => Buffer.alloc(size),
   }),
-  SlowBuffer: ZeroFilledBuffer,
 }

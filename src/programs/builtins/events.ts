@@ -100,11 +100,12 @@ export function on(
     }
   }
   const iterator = new EmulatedAsyncGenerator(events())
-  // Unlike a generator's, this `return` also works before the first `next`, and during one.
+  // Unlike a generator's, this `return` also works before the first `next`, and during one. Queued
+  // events can still be read after it.
   return Object.assign(iterator, {
     return() {
       end()
-      return EmulatedAsyncGenerator.prototype.return.call(iterator)
+      return TypedEmulatedPromise.resolve({ value: undefined, done: true })
     },
   })
 }
@@ -113,7 +114,7 @@ export function on(
  * For an already aborted signal, the native version would call the listener after the simulation
  * has ended.
  */
-function addAbortListener(signal: AbortSignal, listener: () => void): object {
+export function addAbortListener(signal: AbortSignal, listener: () => void): object {
   if (!signal.aborted) return NodeEmitter.addAbortListener(signal, listener)
   jobs.microtasks.push(listener, undefined)
   return { [Symbol.dispose]() {} }

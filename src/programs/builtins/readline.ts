@@ -1,12 +1,14 @@
 import { StringDecoder } from 'node:string_decoder'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
-import { EventEmitter, on } from './events.ts'
+import { createAbortError } from '../system-error.ts'
+import { addAbortListener, EventEmitter, on } from './events.ts'
 import { addListeners } from './listeners.ts'
 
 interface Options {
   readonly input: NodeJS.ReadableStream
   readonly output?: NodeJS.WritableStream | undefined
   readonly prompt?: string
+  readonly signal?: AbortSignal
 }
 
 /** `readline.Interface`, without a terminal. */
@@ -22,7 +24,8 @@ export class Interface extends EventEmitter {
 
   constructor(optionsOrInput: Options | Options['input'], output?: Options['output']) {
     super()
-    const options = 'input' in optionsOrInput ? optionsOrInput : { input: optionsOrInput, output }
+    const options: Options =
+      'input' in optionsOrInput ? optionsOrInput : { input: optionsOrInput, output }
     this.input = options.input
     this.output = options.output
     this.#prompt = options.prompt ?? '> '
@@ -35,6 +38,7 @@ export class Interface extends EventEmitter {
       },
     })
     this.once('close', removeListeners)
+    if (options.signal) addAbortListener(options.signal, () => this.close())
     this.input.resume()
   }
 
@@ -55,10 +59,19 @@ export class Interface extends EventEmitter {
 
   /** Supports both the callback form and the promise form of `readline/promises`. */
   question(query: string, ...rest: unknown[]): Promise<string> {
-    this.output?.write(query)
-    return new TypedEmulatedPromise((resolve) => {
-      this.#questionCallback =
+    const { signal } = Object(rest[0]) as Pick<Options, 'signal'>
+    return new TypedEmulatedPromise((resolve, reject) => {
+      const onAnswer =
         (rest.find((each) => typeof each === 'function') as typeof resolve) ?? resolve
+      if (!signal?.aborted) {
+        this.output?.write(query)
+        this.#questionCallback = onAnswer
+      }
+      if (signal)
+        addAbortListener(signal, () => {
+          if (this.#questionCallback === onAnswer) this.#questionCallback = null
+          if (onAnswer === resolve) reject(createAbortError(signal))
+        })
     })
   }
 

@@ -117,7 +117,11 @@ export function toWebReadable(
   source: NodeStream.Readable,
   options?: { readonly type?: 'bytes' },
 ): WebStreams.ReadableStream {
-  const chunks = source.on('error', () => {})[Symbol.asyncIterator]()
+  // A duplex stream can still write after its readable side has ended.
+  const chunks = stream.Readable.prototype.iterator.call(source, { destroyOnReturn: false })
+  const start = (controller: WebStreams.ReadableByteStreamController) => {
+    source.on('error', (error) => controller.error(error))
+  }
   const pull = (controller: WebStreams.ReadableByteStreamController) =>
     chunks.next().then(({ done, value }) => {
       // A byte stream detaches the memory of a chunk, which other buffers may share.
@@ -130,7 +134,7 @@ export function toWebReadable(
     source.destroy(reason ?? createAbortError(AbortSignal.abort()))
   }
   return new (getWebStreams().ReadableStream)(
-    { type: options?.type as 'bytes', pull, cancel },
+    { type: options?.type as 'bytes', start, pull, cancel },
     { highWaterMark: 0 },
   )
 }

@@ -1,5 +1,6 @@
 // `fs.Stats` and `fs.Dirent` for the simulated file system.
 
+import { findTemporal } from '../../corpus/region/temporal.ts'
 import { createDate } from '../builtins/clocks.ts'
 import type { Inode } from './inode.ts'
 
@@ -66,3 +67,11 @@ export class Stats extends FileTypeChecks {
     }
   }
 }
+
+for (const name of ['atime', 'mtime', 'ctime', 'birthtime'])
+  Object.defineProperty(Stats.prototype, `${name}Instant`, {
+    get() {
+      const time = Math.floor(Number(this[`${name}Ms`]))
+      return findTemporal(globalThis)?.Instant.fromEpochMilliseconds(time)
+    },
+  })

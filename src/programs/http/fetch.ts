@@ -36,6 +36,7 @@ const BAD_PORTS = new Set(
   6666 6667 6668 6669 6679 6697 10080`.split(/\s+/),
 )
 
+const CONDITIONAL_HEADER = /^if-((un)?modified-since|(none-)?match|range)$/i
 const CREDENTIAL_HEADERS = ['authorization', 'proxy-authorization', 'cookie']
 const BODY_HEADERS = ['type', 'length', 'encoding', 'language', 'location'].map(
   (name) => `content-${name}`,
@@ -99,6 +100,7 @@ function fetchWithRedirects(
     const { url, signal } = request
     signal?.throwIfAborted()
     checkUrl(url)
+    applySettings(request)
     const listener = { onResponse, onError: reject }
     // A dispatcher is an undici agent that the program has supplied.
     const dispatcher = findDispatcher(request)
@@ -108,6 +110,19 @@ function fetchWithRedirects(
       sendThroughDispatcher(wrapped, request, content, listener)
     }
   })
+}
+
+/** Adds the headers of a cache mode, as in the Fetch standard's "HTTP-network-or-cache fetch". */
+function applySettings({ settings: { cache, referrer }, headerList }: RequestState): void {
+  if (referrer !== '' && referrer !== 'about:client')
+    currentProcess().refuseApi('the option referrer of fetch', 'set the header referer')
+  const isConditional = () => [...headerList.pairs].some(([name]) => CONDITIONAL_HEADER.test(name))
+  const bypasses = cache === 'default' ? isConditional() : /^(no-store|reload)$/.test(cache)
+  if (!bypasses && cache !== 'no-cache') return
+  const { headers } = headerList
+  if (bypasses && !headers.has('pragma')) headers.set('pragma', 'no-cache')
+  if (!headers.has('cache-control'))
+    headers.set('cache-control', bypasses ? 'no-cache' : 'max-age=0')
 }
 
 function checkUrl(url: URL): void {

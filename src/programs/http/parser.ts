@@ -78,14 +78,16 @@ export class HttpParser {
   private remainingBytes = 0
   private readonly requestMethod: string | null
   private readonly maxHeadSize: number
+  private readonly maxHeaderCount: number
 
   /**
    * @param requestMethod the method of the request whose response is parsed; `null` to parse
    *   requests
    */
-  constructor(requestMethod: string | null, maxHeadSize = 16_384) {
+  constructor(requestMethod: string | null, maxHeadSize = 16_384, maxHeaderCount = Infinity) {
     this.requestMethod = requestMethod
     this.maxHeadSize = maxHeadSize
+    this.maxHeaderCount = maxHeaderCount
   }
 
   get isWithinMessage(): boolean {
@@ -134,6 +136,7 @@ export class HttpParser {
     if (typeof head === 'string') return this.fail(head)
     if (head === null || (head.status === null) !== (requestMethod === null))
       return this.fail(requestMethod === null ? 'INVALID_METHOD' : 'INVALID_CONSTANT')
+    if (head.fields.raw.length > 2 * this.maxHeaderCount) return this.fail('HEADER_OVERFLOW')
     const { status, fields } = head
     const isEmpty = status !== null && (requestMethod === 'HEAD' || hasNoBody(status))
     const isChunked = !isEmpty && fields.coding === 'chunked'

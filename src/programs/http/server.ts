@@ -34,6 +34,7 @@ interface ServerOptions {
 /** `http.Server`. */
 export class HttpServer extends Server {
   timeout = 0
+  maxHeadersCount: number | null = null
   maxRequestsPerSocket = 0
   httpAllowHalfOpen = false
   keepAliveTimeout: number
@@ -140,7 +141,11 @@ function serveConnection(
     }
   }
 
-  const parser = new HttpParser(null, server._options.maxHeaderSize)
+  const parser = new HttpParser(
+    null,
+    server._options.maxHeaderSize,
+    server.maxHeadersCount || Infinity,
+  )
   const removeListeners = addListeners(socket, {
     data: (bytes: Buffer) => read(bytes.toString('latin1')),
     drain: () => responses[0]?._drained(),

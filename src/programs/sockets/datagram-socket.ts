@@ -83,9 +83,9 @@ export class DatagramSocket extends withHandleRef(EventEmitter) {
       throw createCodedError('ERR_SOCKET_DGRAM_IS_CONNECTED', 'Already connected')
     if (this.#localAddress === null) this.bind()
     const remotePort = parsePort(port)
-    if (callback) this.once('connect', callback)
     this.#lookUp(host, (error, name) => {
-      if (error) return nextTick(() => this.emit('error', error))
+      if (error) return nextTick(() => (callback ? callback(error) : this.emit('error', error)))
+      if (callback) this.once('connect', callback)
       const address = resolveHostname(currentProcess().host, name) ?? name
       this.#remote = { address, port: remotePort }
       nextTick(() => this.emit('connect'))

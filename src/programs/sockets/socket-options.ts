@@ -30,7 +30,7 @@ export interface SocketOptions extends DuplexOptions {
 /** Normalizes the overloaded arguments of `connect` and `listen`. */
 export function parseSocketArgs(
   args: readonly unknown[],
-): [SocketOptions, (() => void) | undefined] {
+): [SocketOptions, ((error?: Error) => void) | undefined] {
   const [first, second] = args
   const callback = args.find((arg) => typeof arg === 'function') as (() => void) | undefined
   if (typeof first === 'object' && first !== null) return [first, callback]

@@ -153,7 +153,8 @@ export class Socket extends withHandleRef(stream.Duplex) {
       this.emit('lookup', error, error ? undefined : first, error ? undefined : 4, hostname)
       if (error) {
         noteMissingServer(port)
-        this.destroy(error)
+        // A synchronous `lookup` fails before an HTTP request listens to its socket.
+        jobs.ticks.push(() => this.destroy(error), undefined)
       } else if (this.connecting) this.#dial({ address: first, port }, options)
     }
     const address = resolveHostname(currentProcess().host, hostname)

@@ -117,7 +117,7 @@ export class Dispatcher {
         if (batch.failed > 0) {
           lastCounted = Math.min(lastCounted, blockEnd)
           // Later tasks are short, and finish. Aborting one would terminate its thread, which is slow
-          // to replace, and crashes Node.js 20 if it is in the middle of requiring an ES module.
+          // to replace.
           last = Math.min(last, blockEnd)
         }
         const done =

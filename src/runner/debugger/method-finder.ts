@@ -53,8 +53,8 @@ export class MethodFinder {
       Array.from(script.outline.entryPoints.values(), (point) => ({ ...point, script })),
     )
     this.unset = new Set(this.sites.keys())
-    // V8 walks the heap for each function with baseline code that gets a breakpoint, and since
-    // Node 24 misses those without a live closure. One on a native function discards all such code.
+    // V8 walks the heap for each function with baseline code that gets a breakpoint, and
+    // misses those without a live closure. One on a native function discards all such code.
     this.session.watchCalls(String.prototype.blink, 'false')
     Reflect.set(globalThis, hitBridgeName, (index: number) => this.onHit(index))
   }

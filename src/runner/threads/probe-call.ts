@@ -12,7 +12,7 @@ const PROBE_TIMEOUT_MS = 10_000
  * its source can be sent to a worker.
  *
  * While a probe runs, its thread must not be terminated, because the inspector would swallow that
- * request. Nor may the session be disconnected, which crashes Node.js 20.
+ * request. Nor may the session be disconnected, which has crashed Node.js.
  * @param session A session with the main thread, which it disconnects at the end.
  */
 export function callProbe<Result>(session: Session, thread: number): Promise<Result | undefined> {

@@ -5,7 +5,7 @@
 // performs no I/O, calls no function that a run has installed, and restores what it changes. Nor
 // does it use a regular expression, as every formatter of stack traces does. All matches of a thread
 // share one backtracking stack, which V8 moves as it grows. An interrupted match keeps the old
-// address, and so crashes the process (seen in Node.js 20, 24 and 26).
+// address, and so crashes the process.
 
 import type { SourceMap } from 'node:module'
 import { type ScriptMap, scriptMaps } from '../../compiler/script-maps.ts'

@@ -7,7 +7,6 @@ const run = (code: string) => runProgram(writeTempFile(code))
 it.for([
   ['crypto.subtle.getPublicKey', 'crypto.subtle.getPublicKey'],
   ['Response#textStream', "new Response('').textStream"],
-  ['fs.Stats#mtimeInstant', "require('fs').statSync('.').mtimeInstant"],
 ])('%s is refused', ([name, member]) => {
   expect(() => run(`${member}()`)).toThrow(`got ${name};`)
 })

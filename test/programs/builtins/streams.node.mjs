@@ -5,8 +5,9 @@ import fs from 'node:fs'
 import http from 'node:http'
 import net from 'node:net'
 import readline from 'node:readline'
-import { getDefaultHighWaterMark, PassThrough, Readable } from 'node:stream'
-import { each, host, listening } from '../cases.mjs'
+import { Duplex, getDefaultHighWaterMark, PassThrough, Readable } from 'node:stream'
+import { text } from 'node:stream/consumers'
+import { each, failure, host, listening } from '../cases.mjs'
 
 function createFilled(options) {
   const stream = new Readable({ read() {}, ...options })
@@ -67,6 +68,37 @@ await each({
     await Readable.toWeb(source).cancel()
     const { value } = await Readable.toWeb(createFilled()).getReader().read()
     return [source.destroyed, value.constructor.name]
+  },
+  async 'toWeb reports an error without a read'() {
+    const source = new PassThrough()
+    const { closed } = Readable.toWeb(source).getReader()
+    source.destroy(new RangeError())
+    return failure(() => closed)
+  },
+  async 'a half-open socket can reply after toWeb has read it to its end'() {
+    const server = net.createServer({ allowHalfOpen: true }, async (socket) => {
+      await new Response(Duplex.toWeb(socket).readable).text()
+      socket.end('reply')
+    })
+    return text(net.connect(await listening(server), host).end('request'))
+  },
+  async 'events.on keeps its queue after return'() {
+    const source = new PassThrough()
+    const events = on(source, 'a')
+    for (const value of [1, 2]) source.emit('a', value)
+    return [await events.next(), await events.return(), await events.next(), await events.next()]
+  },
+  async 'a signal closes an interface, or cancels a question'(log) {
+    const input = new PassThrough()
+    const lines = readline.promises.createInterface({ input, signal: AbortSignal.timeout(200) })
+    for (const signal of [AbortSignal.abort(), AbortSignal.timeout(1)]) {
+      const wait = setTimeout(() => {}, 1_000)
+      log(await failure(() => lines.question('', { signal })))
+      clearTimeout(wait)
+    }
+    const timer = setTimeout(() => {}, 10_000)
+    setImmediate(() => input.write('a\n'))
+    return Array.fromAsync(lines).finally(() => clearTimeout(timer))
   },
   'a destroyed stream neither pauses nor resumes': () =>
     ['pause', 'resume'].map((name) => createFilled().destroy()[name]().readableFlowing),

@@ -90,7 +90,7 @@ function findUse(signal: AbortSignal): SignalUse | undefined {
   return use?.server === getCurrentOwner() && use.signal === signal ? use : undefined
 }
 
-/** In Node 24, `AbortSignal.any` reads the state of its signals without calling their getters. */
+/** `AbortSignal.any` reads the state of its signals without calling their getters. */
 function wrapDerivation(): void {
   const read = (signal: AbortSignal) => findUse(signal)?.read() ?? signal
   wrap(AbortSignal, 'any', {

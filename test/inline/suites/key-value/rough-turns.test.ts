@@ -17,7 +17,7 @@ function listRuns(adapter, { tolerates = {}, firstNumber = 1, rounds = 1 } = {})
 }
 
 it('every rough episode has a default run', () => {
-  const drawn = new Set(listRuns(changing).map(({ faults }) => faults))
+  const drawn = new Set(listRuns({ ...changing, members() {} }).map(({ faults }) => faults))
   expect(drawn).toEqual(new Set(Object.keys(roughEpisodes)))
 })
 
