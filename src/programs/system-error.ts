@@ -70,7 +70,7 @@ export function createSocketError(
   return Object.assign(error, { errno: -SYSTEM_ERRORS[code][0], syscall }, details)
 }
 
-export function createAbortError({ reason }: AbortSignal): Error {
+export function createAbortError({ reason }: AbortSignal = AbortSignal.abort()): Error {
   return Object.assign(createCodedError('ABORT_ERR', 'The operation was aborted'), {
     name: 'AbortError',
     cause: reason,

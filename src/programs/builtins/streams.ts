@@ -131,7 +131,7 @@ export function toWebReadable(
       controller.byobRequest?.respond(0)
     })
   const cancel = (reason?: Error) => {
-    source.destroy(reason ?? createAbortError(AbortSignal.abort()))
+    source.destroy(reason ?? createAbortError())
   }
   return new (getWebStreams().ReadableStream)(
     { type: options?.type as 'bytes', start, pull, cancel },
@@ -152,7 +152,7 @@ for (const name of ['pause', 'resume'] as const) {
 Object.assign(stream.Writable.prototype, {
   [Symbol.asyncDispose](this: NodeStream.Writable): Promise<void> {
     if (!this.destroyed)
-      this.destroy(this.writableFinished ? undefined : createAbortError(AbortSignal.abort()))
+      this.destroy(this.writableFinished ? undefined : createAbortError())
     return stream.promises.finished(this).catch((error) => {
       if (error.name !== 'AbortError') throw error
     })

@@ -86,7 +86,7 @@ function withAsyncIterator(createStream: AnyFunction): AnyFunction {
       [Symbol.asyncIterator]: iterate,
       [Symbol.asyncDispose]: () =>
         native.destroyed && !native.readableEnded
-          ? TypedEmulatedPromise.reject(createAbortError(AbortSignal.abort()))
+          ? TypedEmulatedPromise.reject(createAbortError())
           : TypedEmulatedPromise.resolve(native.destroy()).then(() => {}),
     })
   }
