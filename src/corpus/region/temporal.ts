@@ -12,7 +12,10 @@ interface Instant {
 }
 
 export interface TemporalNamespace {
-  readonly Instant: { fromEpochMilliseconds(time: number): Instant }
+  readonly Instant: {
+    fromEpochMilliseconds(time: number): Instant
+    fromEpochNanoseconds(time: bigint): Instant
+  }
   readonly Now: { timeZoneId(): string }
 }
 

@@ -114,7 +114,7 @@ export function on(
  * For an already aborted signal, the native version would call the listener after the simulation
  * has ended.
  */
-export function addAbortListener(signal: AbortSignal, listener: () => void): object {
+export function addAbortListener(signal: AbortSignal, listener: () => void): Disposable {
   if (!signal.aborted) return NodeEmitter.addAbortListener(signal, listener)
   jobs.microtasks.push(listener, undefined)
   return { [Symbol.dispose]() {} }

@@ -11,6 +11,11 @@ interface Options {
   readonly signal?: AbortSignal
 }
 
+/** Returns a function that removes the listener. */
+function listenForAbort(signal: AbortSignal | undefined, listener: () => void): () => void {
+  return signal ? addAbortListener(signal, listener)[Symbol.dispose] : () => {}
+}
+
 /** `readline.Interface`, without a terminal. */
 export class Interface extends EventEmitter {
   readonly input: Options['input']
@@ -38,7 +43,10 @@ export class Interface extends EventEmitter {
       },
     })
     this.once('close', removeListeners)
-    if (options.signal) addAbortListener(options.signal, () => this.close())
+    this.once(
+      'close',
+      listenForAbort(options.signal, () => this.close()),
+    )
     this.input.resume()
   }
 
@@ -61,17 +69,18 @@ export class Interface extends EventEmitter {
   question(query: string, ...rest: unknown[]): Promise<string> {
     const { signal } = Object(rest[0]) as Pick<Options, 'signal'>
     return new TypedEmulatedPromise((resolve, reject) => {
-      const onAnswer =
-        (rest.find((each) => typeof each === 'function') as typeof resolve) ?? resolve
-      if (!signal?.aborted) {
-        this.output?.write(query)
-        this.#questionCallback = onAnswer
+      const callback = rest.find((each) => typeof each === 'function') as typeof resolve | undefined
+      const stopListening = listenForAbort(signal, () => {
+        if (this.#questionCallback === onAnswer) this.#questionCallback = null
+        if (callback === undefined) reject(createAbortError(signal))
+      })
+      const onAnswer = (line: string) => {
+        stopListening()
+        ;(callback ?? resolve)(line)
       }
-      if (signal)
-        addAbortListener(signal, () => {
-          if (this.#questionCallback === onAnswer) this.#questionCallback = null
-          if (onAnswer === resolve) reject(createAbortError(signal))
-        })
+      if (signal?.aborted) return
+      this.output?.write(query)
+      this.#questionCallback = onAnswer
     })
   }
 

@@ -120,7 +120,11 @@ export function toWebReadable(
   // A duplex stream can still write after its readable side has ended.
   const chunks = stream.Readable.prototype.iterator.call(source, { destroyOnReturn: false })
   const start = (controller: WebStreams.ReadableByteStreamController) => {
-    source.on('error', (error) => controller.error(error))
+    // The listener of `error` that this adds stays, so a later error is not thrown.
+    stream.finished(source, { writable: false }, (error) => {
+      if (error)
+        controller.error(error.code === 'ERR_STREAM_PREMATURE_CLOSE' ? createAbortError() : error)
+    })
   }
   const pull = (controller: WebStreams.ReadableByteStreamController) =>
     chunks.next().then(({ done, value }) => {
@@ -151,8 +155,7 @@ for (const name of ['pause', 'resume'] as const) {
 // The `readable-stream` package omits these.
 Object.assign(stream.Writable.prototype, {
   [Symbol.asyncDispose](this: NodeStream.Writable): Promise<void> {
-    if (!this.destroyed)
-      this.destroy(this.writableFinished ? undefined : createAbortError())
+    if (!this.destroyed) this.destroy(this.writableFinished ? undefined : createAbortError())
     return stream.promises.finished(this).catch((error) => {
       if (error.name !== 'AbortError') throw error
     })

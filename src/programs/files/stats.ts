@@ -71,7 +71,7 @@ export class Stats extends FileTypeChecks {
 for (const name of ['atime', 'mtime', 'ctime', 'birthtime'])
   Object.defineProperty(Stats.prototype, `${name}Instant`, {
     get() {
-      const time = Math.floor(Number(this[`${name}Ms`]))
-      return findTemporal(globalThis)?.Instant.fromEpochMilliseconds(time)
+      const micros = BigInt(Math.round(Number(this[`${name}Ms`]) * 1_000))
+      return findTemporal(globalThis)?.Instant.fromEpochNanoseconds(micros * 1_000n)
     },
   })

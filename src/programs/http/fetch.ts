@@ -100,7 +100,9 @@ function fetchWithRedirects(
     const { url, signal } = request
     signal?.throwIfAborted()
     checkUrl(url)
-    applySettings(request)
+    if (!['', 'about:client'].includes(request.settings.referrer))
+      currentProcess().refuseApi('the option referrer of fetch', 'set the header referer')
+    addCacheHeaders(request)
     const listener = { onResponse, onError: reject }
     // A dispatcher is an undici agent that the program has supplied.
     const dispatcher = findDispatcher(request)
@@ -113,9 +115,7 @@ function fetchWithRedirects(
 }
 
 /** Adds the headers of a cache mode, as in the Fetch standard's "HTTP-network-or-cache fetch". */
-function applySettings({ settings: { cache, referrer }, headerList }: RequestState): void {
-  if (referrer !== '' && referrer !== 'about:client')
-    currentProcess().refuseApi('the option referrer of fetch', 'set the header referer')
+function addCacheHeaders({ settings: { cache }, headerList }: RequestState): void {
   const isConditional = () => [...headerList.pairs].some(([name]) => CONDITIONAL_HEADER.test(name))
   const bypasses = cache === 'default' ? isConditional() : /^(no-store|reload)$/.test(cache)
   if (!bypasses && cache !== 'no-cache') return
@@ -163,7 +163,8 @@ function getRedirectOptions(
 ): RequestOptions {
   const { method, signal, dispatcher, url } = request
   const { headers } = request.headerList
-  const kept = { headers, signal, dispatcher, integrity: request.settings.integrity }
+  const { cache, integrity } = request.settings
+  const kept = { headers, signal, dispatcher, cache, integrity }
   if (!isHttp(target)) throw new Error('URL scheme must be a HTTP(S) scheme')
   // A stream cannot be sent twice. Node.js gives no reason.
   if (status !== 303 && body !== null && !isBuffered(body)) throw new Error()

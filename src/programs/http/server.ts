@@ -144,7 +144,7 @@ function serveConnection(
   const parser = new HttpParser(
     null,
     server._options.maxHeaderSize,
-    server.maxHeadersCount || Infinity,
+    Math.max(0, server.maxHeadersCount ?? 0) || Infinity,
   )
   const removeListeners = addListeners(socket, {
     data: (bytes: Buffer) => read(bytes.toString('latin1')),

@@ -13,16 +13,17 @@ const refuseLookup = (name, _options, done) =>
 
 await each({
   async 'fetch sends the headers of its cache mode'(log) {
-    const server = http.createServer(({ headers }, response) => {
+    const server = http.createServer(({ headers, url }, response) => {
+      if (url === '/moved') response.setHeader('location', '/').statusCode = 302
       response.setHeader('connection', 'close').end(`${headers['cache-control']} ${headers.pragma}`)
     })
-    const url = `http://${host}:${await listening(server)}`
+    const url = `http://${host}:${await listening(server)}/moved`
     for (const cache of ['default', 'no-store', 'reload', 'no-cache', 'force-cache'])
       for (const headers of [{}, { 'If-None-Match': 'a' }, { 'cache-control': 'own' }])
         log(cache, await (await fetch(url, { cache, headers })).text())
   },
   async maxHeadersCount(log) {
-    for (const maxHeadersCount of [0, 2, 3, 4]) {
+    for (const maxHeadersCount of [-1, 0, 2, 3, 4]) {
       const server = http.createServer((_, response) => response.end())
       const port = await listening(Object.assign(server, { maxHeadersCount }))
       const request = http.get({ host, port, agent: false, headers: { a: 1 } })

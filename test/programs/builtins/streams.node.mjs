@@ -1,6 +1,6 @@
 // What the emulation adds to `readable-stream`, and what is built on streams.
 
-import { on } from 'node:events'
+import { getEventListeners, on } from 'node:events'
 import fs from 'node:fs'
 import http from 'node:http'
 import net from 'node:net'
@@ -69,11 +69,15 @@ await each({
     const { value } = await Readable.toWeb(createFilled()).getReader().read()
     return [source.destroyed, value.constructor.name]
   },
-  async 'toWeb reports an error without a read'() {
-    const source = new PassThrough()
-    const { closed } = Readable.toWeb(source).getReader()
-    source.destroy(new RangeError())
-    return failure(() => closed)
+  async 'toWeb reports the end of a destroyed stream, with or without a read'(log) {
+    for (const error of [new RangeError(), undefined])
+      for (const reads of [false, true]) {
+        const source = new PassThrough()
+        const reader = Readable.toWeb(source).getReader()
+        const result = reads ? reader.read() : reader.closed
+        source.destroy(error)
+        log(await failure(() => result))
+      }
   },
   async 'a half-open socket can reply after toWeb has read it to its end'() {
     const server = net.createServer({ allowHalfOpen: true }, async (socket) => {
@@ -99,6 +103,16 @@ await each({
     const timer = setTimeout(() => {}, 10_000)
     setImmediate(() => input.write('a\n'))
     return Array.fromAsync(lines).finally(() => clearTimeout(timer))
+  },
+  async 'an interface removes its listeners from a signal'() {
+    const input = new PassThrough()
+    const { signal } = new AbortController()
+    const lines = readline.promises.createInterface({ input, signal })
+    const answer = lines.question('', { signal })
+    input.write('a\n')
+    await answer
+    lines.close()
+    return getEventListeners(signal, 'abort').length
   },
   'a destroyed stream neither pauses nor resumes': () =>
     ['pause', 'resume'].map((name) => createFilled().destroy()[name]().readableFlowing),
