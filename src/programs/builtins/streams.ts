@@ -71,10 +71,11 @@ function loadSharedLibrary(
 function amendRead(virtualPath: string): string | undefined {
   if (!virtualPath.endsWith('/streams/readable.js')) return undefined
   const path = libraryRequire.resolve('readable-stream/lib/internal/streams/readable.js')
-  return readFileSync(path, 'utf8').replace(
-    'if (state.flowing && state.length)',
-    'if ((state.flowing || !state.decoder) && state.length)',
-  )
+  const text = readFileSync(path, 'utf8')
+  const condition = 'if (state.flowing && state.length)'
+  if (!text.includes(condition))
+    throw new Error('lightcone cannot use this version of readable-stream. Install 4.8.0.')
+  return text.replace(condition, 'if ((state.flowing || !state.decoder) && state.length)')
 }
 
 /**
