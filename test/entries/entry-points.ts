@@ -36,7 +36,8 @@ export async function findFunctionsWithOptions(): Promise<string[]> {
     const declared = checker.getTypeOfSymbol(parameter)
     const type = checker.getNonNullableType(declared)
     const name = checker.typeToString(type)
-    if (dataTypes.test(name)) return false
+    const bound = checker.typeToString(checker.getBaseConstraintOfType(type) ?? type)
+    if (dataTypes.test(name) || dataTypes.test(bound)) return false
     const hasOptionalKey = type.getProperties().some(({ flags }) => flags & ts.SymbolFlags.Optional)
     return hasOptionalKey || /^\[?(options\??: )?\w*(Options|Parts|Constraints)\b/.test(name)
   }

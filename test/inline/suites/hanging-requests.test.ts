@@ -1,8 +1,8 @@
 import { crash, ms, percent, seconds } from 'lightcone'
 import { program } from 'lightcone/host'
 import { checkConformance, simulated } from 'lightcone/inline'
-import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { OpenRequests } from '../../../src/inline/suites/hanging-requests.ts'
+import { describe, expect, it } from 'vitest'
+import { describeOpenRequests, OpenRequests } from '../../../src/inline/suites/hanging-requests.ts'
 import { findEffect } from '../../../src/inline/suites/key-value/hanging-writes.ts'
 import { UpdateEffects } from '../../../src/inline/suites/update-effects.ts'
 import { createLoggedStore, selectRun } from './key-value/membership/stores.ts'
@@ -12,11 +12,8 @@ const never = () => new Promise(() => {})
 const sleep = (delayMs) => new Promise((resolve) => setTimeout(resolve, delayMs))
 const strict = { tolerates: { hangingRequests: false } }
 
-async function readSummary(check: () => Promise<unknown>): Promise<string> {
-  const log = vi.spyOn(console, 'log').mockImplementation(() => {})
-  onTestFinished(() => log.mockRestore())
-  await check()
-  return log.mock.lastCall![0]
+async function readSummary(check): Promise<string> {
+  return describeOpenRequests((await check()).tried, {})
 }
 
 const calm = { corpus: false, seed: 1, servers: [3], swarm: { faults: ['none'], outage: [1] } }
@@ -77,8 +74,8 @@ describe.each(['sync', 'replicated-log', 'consensus'])('in %s', { tags: 'slow' }
       ...rest,
       submit: (node, item) => (ignores(node, item) ? never() : submit(node, item)),
     }
-    expect(await readSummary(() => check(adapter))).toContain(
-      ` ${ignored.size} requests to healthy servers stayed open`,
+    expect(await readSummary(() => check(adapter))).toMatch(
+      new RegExp(`^${ignored.size} requests to healthy servers stayed open`),
     )
     await check(adapter, {
       ...strict,

@@ -1,9 +1,9 @@
 // Two bugs that no client of a store notices, after restatedev/restate 2950 and nats-io/nats-server 7602.
 
 import { expect, it } from 'vitest'
-import { selectRun } from './membership/stores.ts'
-import { Store } from './raft-store.mjs'
-import { check } from './stores.ts'
+import { selectRun } from './key-value/membership/stores.ts'
+import { Store } from './key-value/raft-store.mjs'
+import { check } from './key-value/stores.ts'
 
 const createAdapter = (flaw?: string) => ({
   start: (node, { nodes }) => new Store(node, nodes.includes(node.name) ? nodes : [], flaw),
