@@ -1,4 +1,5 @@
 import { equal } from '../simulator/data/equal.ts'
+import { eventCounters } from '../simulator/kernel/activity.ts'
 import { UsageError } from '../simulator/kernel/errors.ts'
 import type { Scenario } from '../simulator/simulation/scenario/scenario.ts'
 import { describeWidestField } from './advice/widest-field.ts'
@@ -317,15 +318,16 @@ function attachObservers(
   system: TransitionSystem,
   { visit, vitals }: VerifyOptions,
 ): Shard['visit'] {
-  system.local.runner.progressCounters = vitals ?? null
+  system.local.runner.progressCounters = vitals ?? eventCounters
   return visit === undefined ? null : (vector) => visit(decodeState(system, vector))
 }
 
 /** Signals progress to the watchdog thread. `vitals` holds `[work done, running node or -1]`. */
 function signalProgress({ vitals }: VerifyOptions): void {
-  if (vitals === undefined) return
-  vitals[0]!++
-  vitals[1] = -1
+  const counters = vitals ?? eventCounters
+  if (counters === null) return
+  counters[0]!++
+  counters[1] = -1
 }
 
 /** Reports progress and polls `stop`. */

@@ -26,8 +26,6 @@ export type SearchSettings = Required<
 >
 
 interface ShardedOptions extends SearchSettings {
-  /** Progress counters read by the watchdog. */
-  readonly vitals: Int32Array
   /** Connections to the worker threads, which `startWorkers` starts on demand. */
   readonly links: readonly ShardLink[]
   readonly startWorkers: () => void

@@ -15,14 +15,14 @@ export interface ShardTask extends ScenarioTask {
 
 /**
  * Holds one shard of a model-checking search and executes the coordinator's commands until the
- * thread is terminated. The `vitals` option receives the watchdog's progress counters.
+ * thread is terminated.
  */
 export default defineScenarioWorker<ShardTask, null>(async (scenario, task) => {
   // The scenario does not work in a worker, so the search starts again without shards.
   if (isMainThread) return null
-  const { search, link, vitals } = task
+  const { search, link } = task
   const nextMessage = async () => ((await once(link, 'message')) as [unknown])[0]
-  const { shard } = createShardedSearch(scenario, { ...search, vitals })
+  const { shard } = createShardedSearch(scenario, search)
   const joinRequest = nextMessage()
   link.postMessage('ready')
   shard.join((await joinRequest) as JoinRequest, sharedMemory)

@@ -143,7 +143,7 @@ describe('the summary for handlers', () => {
   it('counts the losses that only shorten a run, and marks none', { tags: 'slow' }, () => {
     const world = createRounds()
     const calm = { seed: '1', faults: [], conditions: [], operations: {} }
-    const limits = { budget: 20_000, stop: () => false, vitals: undefined }
+    const limits = { budget: 20_000, stop: () => false }
     const steered = minimizeSteps(world, calm, 'fits', limits)!
     const plan = addSteeringNote(simulate(world, { plan: steered.plan }), steered.steering, true)
     const { introduction, steps } = explain(world, plan, 'fits').overview

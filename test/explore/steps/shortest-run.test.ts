@@ -4,6 +4,7 @@ import { at, crash, crashes, delayMessages, ms, percent, simulate, uniform } fro
 import { describe, expect, it } from 'vitest'
 import { recordSteps } from '../../../src/explore/steps/record-steps.ts'
 import { ShortestRun } from '../../../src/explore/steps/shortest-run.ts'
+import { withEventCounters } from '../../../src/simulator/kernel/activity.ts'
 import {
   createFailover,
   createRequests,
@@ -17,7 +18,7 @@ const latency = uniform(ms(1), ms(5))
 const lossy = { network: { latency, loss: percent(1) } }
 
 function start(world, plan = fixedPlan) {
-  const work = { cost: 0, trials: 0, vitals: undefined }
+  const work = { cost: 0, trials: 0 }
   return new ShortestRun(world, recordSteps(world, plan), plan, work, true)
 }
 
@@ -122,15 +123,14 @@ it('messages are held back on a reliable link only if it can outlast a timer', (
 
 it('a rejected list is charged but not run again, unless its timing or its steps differ', () => {
   const world = createRounds({}, lossy)
-  // Each run leaves its progress in `vitals`.
-  const work = { cost: 0, trials: 0, vitals: new Int32Array(2) }
+  const work = { cost: 0, trials: 0 }
   const best = new ShortestRun(world, recordSteps(world, fixedPlan), fixedPlan, work, true)
   const [first] = best.current.steps
   const reject = (step, timing) => {
     const { cost } = work
-    work.vitals.fill(0)
-    expect(best.tryList({ steps: [step] }, [timing])).toBe(false)
-    return { hasRun: work.vitals.some(Boolean), cost: work.cost - cost }
+    const counters = new Int32Array(2)
+    expect(withEventCounters(counters, () => best.tryList({ steps: [step] }, [timing]))).toBe(false)
+    return { hasRun: counters.some(Boolean), cost: work.cost - cost }
   }
   const { hasRun, cost } = reject(first, 'earliest')
   expect(hasRun).toBe(true)

@@ -28,7 +28,7 @@ import { createAlarm, createBank, createRounds, findFailures, fixedPlan } from '
 
 const latency = uniform(ms(1), ms(5))
 const calmPlan = { seed: '1', faults: [], conditions: [], operations: {} }
-const options = { budget: 20_000, stop: () => false, vitals: undefined }
+const options = { budget: 20_000, stop: () => false }
 
 function minimize(world, inputs = {}) {
   return minimizeSteps(world, { ...calmPlan, ...inputs }, 'fits', options)

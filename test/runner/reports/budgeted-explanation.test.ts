@@ -3,6 +3,7 @@ import {
   createDefaultLimit,
   explainWithinBudget,
 } from '../../../src/runner/reports/budgeted-explanation.ts'
+import { eventCounters } from '../../../src/simulator/kernel/activity.ts'
 import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 import lock from '../../testing/lock-server.ts'
 
@@ -22,9 +23,8 @@ it('the default budget counts the events that runs report, and an explicit one t
 }, () => {
   const explain = (options: Parameters<typeof explainWithinBudget>[3]) =>
     explainWithinBudget(lock, planOf(lock, 1), 'mutual exclusion', options)
-  const vitals = new Int32Array(2)
   // Pretends that the run of each accepted plan was huge.
-  const progress = () => vitals.fill(20_000_000, 0, 1)
-  expect(explain({ vitals, progress })).toMatchObject({ minimal: false })
+  const progress = () => eventCounters!.fill(20_000_000, 0, 1)
+  expect(explain({ progress })).toMatchObject({ minimal: false })
   expect(explain({ budget: 0 })).toMatchObject({ minimal: false, after: { faults: 9 } })
 })

@@ -171,6 +171,35 @@ for (const text = 'ab'.repeat(1_400_000); ; ) scan(text, 200_000)`
     expect(code).toBe(1)
   })
 
+  it('counts the events of a run that a diagnostic repeats', { tags: 'slow' }, async () => {
+    // The timer never fires, so the check of idle nodes repeats the run.
+    command.write(
+      'short-steps.ts',
+      `import { always, cluster, defineNode, scenario, seconds } from 'lightcone'
+const node = defineNode('node', {
+  initial: () => ({ count: 0 }),
+  boot: (_state, ctx) => ctx.broadcast({ type: 'ping' }),
+  on: {
+    ping(state, _message, ctx) {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10)
+      if (++state.count < 120) ctx.reply({ type: 'ping' })
+    },
+  },
+  timeout: { giveUp() {} },
+})
+export default scenario({
+  title: 'Many short steps',
+  nodes: cluster(2, node()),
+  until: seconds(10),
+  holds: [always('bounded', node, (states) => states.every(({ count }) => count < 1_000))],
+})`,
+    )
+    const args = 'run short-steps.ts --seed 1 --stall 1s'.split(' ')
+    const { code, out } = await command.runInNewProcess(args)
+    expect(out).not.toContain('busy')
+    expect(code).toBe(0)
+  })
+
   it('lets a handler block for longer than --stall', { tags: 'slow' }, async () => {
     command.write('blocks.ts', ticking('if (state.ticks === 1) block(1_500)'))
     const args = 'replay blocks.ts --seed 1 --stall 1s'.split(' ')

@@ -33,7 +33,7 @@ it("the aftermath has the first ignored message after a victim's change, and not
     holds: [eventually('updated', peer, ([state]) => state!.version === 2)],
   })
   const run = simulate(world, { seed: 1, record: true })
-  const options = { vitals: undefined, stop: () => false, stopTrials: () => false }
+  const options = { stop: () => false, stopTrials: () => false }
   const { analysis } = investigate(world, { plan: run.plan, run }, options)
   const deliveries = listAftermath(listUnfoldedRows(analysis), analysis)
     .flat()
