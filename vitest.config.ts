@@ -16,7 +16,7 @@ const built = fileURLToPath(new URL('dist/', import.meta.url))
  * use of an import into the call of a getter, which slows every simulation.
  */
 const nativeSources = new RegExp(
-  `^${normalizePath(sources).replace(/\W/g, '\\$&')}(?!viewer/|learn/browser/)`,
+  `^${normalizePath(sources).replace(/\W/g, '\\$&')}(?!front-ends/(viewer|learn/browser)/)`,
 )
 
 /** Tests with real servers run over the built package, because a thread cannot load the sources. */
@@ -45,7 +45,10 @@ const withSources = (mode: string) => ({
     alias: [
       { find: /^lightcone$/, replacement: `${sources}lightcone.ts` },
       { find: /^lightcone\/course$/, replacement: `${sources}course.ts` },
-      { find: /^lightcone\/(fast-check|vitest)$/, replacement: `${sources}testing/$1.ts` },
+      {
+        find: /^lightcone\/(fast-check|vitest)$/,
+        replacement: `${sources}front-ends/testing/$1.ts`,
+      },
       { find: /^lightcone\/(.+)$/, replacement: `${sources}entries/$1.ts` },
     ],
   },
@@ -55,8 +58,8 @@ const withSources = (mode: string) => ({
     reporters: ['minimal', './config/slow-tests-reporter.ts'],
     globalSetup:
       mode === 'installed'
-        ? ['test/installed/tarball.ts']
-        : ['config/hide-announcements.ts', 'test/cli/built-package.ts'],
+        ? ['test/environments/installed/tarball.ts']
+        : ['config/hide-announcements.ts', 'test/front-ends/cli/built-package.ts'],
     tags: [
       { name: 'slow', description: 'Takes seconds: left to npm run test:slow.' },
       {
@@ -110,13 +113,16 @@ const withSources = (mode: string) => ({
         'sqlite',
       ]
         .filter((own) => own !== mode)
-        .map((own) => `test/${own}/**`),
+        .map((own) => `test/${own === 'exhaustive' ? 'product' : 'environments'}/${own}/**`),
     ],
   },
 })
 
 /** Inline tests that use real sockets or threads, or that test the guards against doing so. */
-const unguardedTests = ['test/inline/real-sockets/', 'test/inline/sockets/net.test.ts']
+const unguardedTests = [
+  'test/real-code/inline/real-sockets/',
+  'test/real-code/inline/sockets/net.test.ts',
+]
 
 /**
  * Gives inline tests their own processes. They leave an async hook and V8's debugger on, which slow
@@ -132,7 +138,7 @@ function separateInlineTests({ resolve, test }: ReturnType<typeof withSources>) 
     {
       name: 'inline',
       include: inline.filter((path) => !unguarded.includes(path)),
-      setupFiles: ['src/inline/hermetic.ts', 'test/setup.ts'],
+      setupFiles: ['src/front-ends/simulated/hermetic.ts', 'test/setup.ts'],
     },
     { name: 'unguarded', include: unguarded },
   ].map((project) => ({ resolve, test: { ...shared, ...project } }))
@@ -142,8 +148,10 @@ function separateInlineTests({ resolve, test }: ReturnType<typeof withSources>) 
 
 export default defineConfig(({ mode }) => {
   if (mode === 'test') return separateInlineTests(withSources(mode))
-  if (mode === 'services') return withServers('test/services/*.test.ts')
-  if (mode === 'sqlite') return withServers('test/sqlite/*.test.ts')
-  if (mode === 'servers') return withServers('test/servers/*.test.ts')
-  return mode === 'clients' ? withServers('test/servers/clients/*.test.ts') : withSources(mode)
+  if (mode === 'services') return withServers('test/environments/services/*.test.ts')
+  if (mode === 'sqlite') return withServers('test/environments/sqlite/*.test.ts')
+  if (mode === 'servers') return withServers('test/environments/servers/*.test.ts')
+  return mode === 'clients'
+    ? withServers('test/environments/servers/clients/*.test.ts')
+    : withSources(mode)
 })

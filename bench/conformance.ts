@@ -1,7 +1,7 @@
 // Runs each planted bug through the conformance suite of its problem, with the suite's default
 // number of seeds and no guided runs, and prints the first seed that fails.
 import { simulate } from '../src/engine.ts'
-import { builtIns } from '../test/conformance/built-in-suites.ts'
+import { builtIns } from '../test/protocols/conformance/built-in-suites.ts'
 
 /** Bugs that need a request that no suite's client sends, or a fault that no seed draws. */
 const unobservable = new Set([

@@ -9,7 +9,7 @@ import {
   learnerMistakes,
   progressMistakes,
   safetyMistakes,
-} from '../test/conformance/planted-paxos.ts'
+} from '../test/protocols/conformance/planted-paxos.ts'
 import { compareContestedRuns } from './contested-runs.ts'
 
 const servers = new Map<string, () => NodeSpec>([

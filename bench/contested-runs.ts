@@ -2,8 +2,8 @@
 // contested runs, and without them but with all the guided and rough runs that they replace.
 import { parseArgs } from 'node:util'
 import type { Scenario } from '../src/engine.ts'
-import { listSeeds, runCampaign } from '../src/explore/campaign.ts'
-import { formatRunName } from '../src/explore/run-name.ts'
+import { listSeeds, runCampaign } from '../src/search/campaign/campaign.ts'
+import { formatRunName } from '../src/search/runs/run-name.ts'
 
 const startDistance = 100_000
 const warmUpSeeds = 500

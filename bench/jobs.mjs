@@ -21,8 +21,9 @@ function createProject() {
   fs.mkdirSync(join(folder, 'node_modules'))
   link('lightcone', '.')
   link('vitest', 'node_modules/vitest')
-  for (const name of ['express', 'ioredis', 'pg']) link(name, `test/servers/node_modules/${name}`)
-  fs.copyFileSync('test/servers/shop.mjs', join(folder, 'shop.test.mjs'))
+  for (const name of ['express', 'ioredis', 'pg'])
+    link(name, `test/environments/servers/node_modules/${name}`)
+  fs.copyFileSync('test/environments/servers/shop.mjs', join(folder, 'shop.test.mjs'))
   fs.writeFileSync(
     join(folder, 'vitest.config.mjs'),
     `export default {

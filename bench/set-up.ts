@@ -80,7 +80,7 @@ function createProject(checkout: string): string {
   const modules = join(project, 'node_modules')
   fs.cpSync('bench/set-up', project, { recursive: true })
   // Not linked, because a program takes longer to load packages from outside its project.
-  fs.cpSync('test/servers/node_modules', modules, {
+  fs.cpSync('test/environments/servers/node_modules', modules, {
     recursive: true,
     filter: (path) => !path.includes('/@'),
   })

@@ -1,5 +1,5 @@
 import { defineConfig } from 'vite'
-import { formatLicenceNotices } from '../src/runner/loader/licence-notices.ts'
+import { formatLicenceNotices } from '../src/platform/runner/loader/licence-notices.ts'
 
 /** Workers are built first, and separately. */
 const workerModules: string[] = []
@@ -32,7 +32,7 @@ export default defineConfig({
       },
     },
     lib: {
-      entry: 'src/learn/browser/main.tsx',
+      entry: 'src/front-ends/learn/browser/main.tsx',
       formats: ['iife'],
       name: 'lightconeClassroom',
       fileName: () => 'page.js',

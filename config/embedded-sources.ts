@@ -1,8 +1,7 @@
 import type { Plugin } from 'vite'
 
 /** The folders with nodes and properties, whose code reports quote. */
-const quotedFolders =
-  /\/src\/(?:protocols|catalogue|problems|conformance|swarm-tests|simulator\/node)\//
+const quotedFolders = /\/src\/(?:protocols|catalogue|simulator\/node)\//
 
 /**
  * Removes the engine's sources from the source maps, which nearly halves them. All positions stay

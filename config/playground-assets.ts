@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import type { Plugin } from 'vite'
-import { bundle } from '../src/runner/loader/bundle.ts'
+import { bundle } from '../src/platform/runner/loader/bundle.ts'
 
-const folder = fileURLToPath(new URL('../src/viewer/playground/', import.meta.url))
+const folder = fileURLToPath(new URL('../src/front-ends/viewer/playground/', import.meta.url))
 
 /**
  * Builds the playground, which contains the viewer, as a script of its own. As a second entry of

@@ -16,7 +16,7 @@ export function listTestFiles(folder = 'test'): string[] {
 
 /** Whether a test file imports the inline mode, directly or by its helper. */
 export function isInlineTest(path: string): boolean {
-  return /^(?:import|\} from) .*\/(?:inline|run-once)[/.']/m.test(read(path))
+  return /^(?:import|\} from) .*\/(?:inline|simulated|run-once)[/.']/m.test(read(path))
 }
 
 /**
@@ -24,7 +24,7 @@ export function isInlineTest(path: string): boolean {
  * `cases()` or on fast-check, whose number of runs `test/setup.ts` takes from `cases()`.
  */
 export function dependsOnMode(path: string): boolean {
-  if (path.startsWith('test/exhaustive/')) return true
+  if (path.startsWith('test/product/exhaustive/')) return true
   const files = new Set([path])
   // The iteration also visits the files that it adds.
   for (const file of files)

@@ -7,15 +7,15 @@ const readTypeScriptFile = (file: string) =>
   readFileSync(require.resolve(`typescript-6/${file}`), 'utf8')
 
 /**
- * Copies a minified TypeScript compiler and its licences into the package, where src/compiler loads
+ * Copies a minified TypeScript compiler and its licences into the package, where src/platform/compiler loads
  * it.
  */
 export const typeScriptCopy: Plugin = {
   name: 'typescript-copy',
   generateBundle() {
     const name = `typescript-${JSON.parse(readTypeScriptFile('package.json')).version}.cjs`
-    if (!readFileSync('src/compiler/typescript.ts', 'utf8').includes(name))
-      this.error(`src/compiler/typescript.ts must name the installed version, ${name}.`)
+    if (!readFileSync('src/platform/compiler/typescript.ts', 'utf8').includes(name))
+      this.error(`src/platform/compiler/typescript.ts must name the installed version, ${name}.`)
     this.emitFile({ type: 'asset', fileName: `typescript/${name}`, source: minifyCached(name) })
     for (const notice of ['LICENSE.txt', 'ThirdPartyNoticeText.txt'])
       this.emitFile({

@@ -2,9 +2,9 @@ import { readdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { runInNewContext } from 'node:vm'
 import type { Plugin } from 'vite'
-import { bundle } from '../src/runner/loader/bundle.ts'
+import { bundle } from '../src/platform/runner/loader/bundle.ts'
 
-const viewsFolder = fileURLToPath(new URL('../src/viewer/views/', import.meta.url))
+const viewsFolder = fileURLToPath(new URL('../src/front-ends/viewer/views/', import.meta.url))
 
 /**
  * Builds each protocol's view as a separate script, so that an HTML report embeds only the views

@@ -1,5 +1,5 @@
 import { defineConfig } from 'vite'
-import { formatLicenceNotices } from '../src/runner/loader/licence-notices.ts'
+import { formatLicenceNotices } from '../src/platform/runner/loader/licence-notices.ts'
 import { playgroundAssets } from './playground-assets.ts'
 import { viewScripts } from './view-scripts.ts'
 
@@ -23,7 +23,7 @@ export default defineConfig({
       },
     },
     lib: {
-      entry: 'src/viewer/main.tsx',
+      entry: 'src/front-ends/viewer/main.tsx',
       formats: ['es'],
       fileName: () => 'page.js',
       cssFileName: 'page',

@@ -1,6 +1,6 @@
 import { Command } from 'commander'
-import { getCommandPath, getExamples } from '../src/cli/declarations/help.ts'
-import { declareProgram } from '../src/cli/declarations/program.ts'
+import { getCommandPath, getExamples } from '../src/front-ends/cli/declarations/help.ts'
+import { declareProgram } from '../src/front-ends/cli/declarations/program.ts'
 import { formatTable } from './markdown-table.ts'
 
 export const REFERENCE_PAGE = 'docs/command-line.md'

@@ -8,11 +8,17 @@
  *   `ShownRun` an example run for the student.
  * - `figure` is a narrated run for a chapter, which the reader can step through and disturb.
  */
-export { type Figure, figure } from './learn/chapters/figure.ts'
-export { breakIt } from './learn/exercises/break-it.ts'
-export type { Answer, Exercise, Grading, ShownRun, Verdict } from './learn/exercises/exercise.ts'
-export { findTheBug } from './learn/exercises/find-the-bug.ts'
-export { lab } from './learn/exercises/lab.ts'
-export { predict } from './learn/exercises/predict.ts'
-export { fillIn, repair } from './learn/exercises/repair.ts'
-export type { Test } from './learn/exercises/tests.ts'
+export { type Figure, figure } from './front-ends/learn/chapters/figure.ts'
+export { breakIt } from './front-ends/learn/exercises/break-it.ts'
+export type {
+  Answer,
+  Exercise,
+  Grading,
+  ShownRun,
+  Verdict,
+} from './front-ends/learn/exercises/exercise.ts'
+export { findTheBug } from './front-ends/learn/exercises/find-the-bug.ts'
+export { lab } from './front-ends/learn/exercises/lab.ts'
+export { predict } from './front-ends/learn/exercises/predict.ts'
+export { fillIn, repair } from './front-ends/learn/exercises/repair.ts'
+export type { Test } from './front-ends/learn/exercises/tests.ts'

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { basename, dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { builtPackage } from './cli/built-package.ts'
+import { builtPackage } from './front-ends/cli/built-package.ts'
 
 /** The default of V8's flag `--max-inlined-bytecode-size`. */
 const inlinedBytecodeMax = 460

@@ -2,7 +2,7 @@
 
 import '../config/source-positions.ts'
 import * as fc from 'fast-check'
-import { redirectUserConsole } from '../src/runner/loader/user-console.ts'
+import { redirectUserConsole } from '../src/platform/runner/loader/user-console.ts'
 import { setPrinter } from '../src/simulator/simulation/simulated-console.ts'
 import { cases } from './cases.ts'
 

@@ -46,7 +46,7 @@ jobs:
       - run: npm start
       - run: npm test
       # These compare the simulator's built-in modules with those of the Node that runs them.
-      - run: npm run test:slow -- test/programs/builtins.test.ts
+      - run: npm run test:slow -- test/real-code/programs/builtins.test.ts
         if: runner.os == 'Linux'
 
   long:

@@ -1,4 +1,4 @@
-import type { StrategyName } from '../../src/explore/guided/strategy-names.ts'
+import type { StrategyName } from '../../src/search/guided/strategy-names.ts'
 import type { Target } from './targets.ts'
 
 /** The results of one strategy on one bug, as medians over the repeats. */

@@ -1,4 +1,4 @@
-import { loadScenario } from '../../src/runner/loader/scenario-loader.ts'
+import { loadScenario } from '../../src/platform/runner/loader/scenario-loader.ts'
 import { withParameters } from '../../src/simulator/simulation/scenario/parameters.ts'
 import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
 import { createChaosScenario } from './chaos.ts'

@@ -1,7 +1,7 @@
-import type { PlantedBug } from '../../src/problems/planted-bug.ts'
 import { consistentHashingBugs } from '../../src/protocols/consistent-hashing/bugs.ts'
 import { paxosBugs } from '../../src/protocols/paxos/bugs.ts'
 import { multiPaxosBugs } from '../../src/protocols/paxos/multi/bugs.ts'
+import type { PlantedBug } from '../../src/protocols/problems/planted-bug.ts'
 import { raftBugs } from '../../src/protocols/raft/bugs.ts'
 import { threePhaseCommitBugs } from '../../src/protocols/three-phase-commit/bugs.ts'
 import { twoPhaseCommitBugs } from '../../src/protocols/two-phase-commit/bugs.ts'

@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { RedisServer } from '../../test/runner/distributed/redis-server.ts'
+import { RedisServer } from '../../test/platform/runner/distributed/redis-server.ts'
 import { commandLine } from '../project.ts'
 import { Unavailable } from './programs.ts'
 

@@ -1,3 +1,3 @@
-import { twoPhase } from '../../test/verify/two-phase.ts'
+import { twoPhase } from '../../test/search/verify/two-phase.ts'
 
 export default twoPhase(9)

@@ -1,4 +1,4 @@
 import { paxosSwarmTest } from 'lightcone/paxos'
 
-// Its parameters, faults and properties are in src/swarm-tests/paxos.ts.
+// Its parameters, faults and properties are in src/protocols/swarm-tests/paxos.ts.
 export default paxosSwarmTest()

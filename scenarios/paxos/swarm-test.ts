@@ -1,4 +1,4 @@
 import { multiPaxosSwarmTest } from 'lightcone/paxos'
 
-// Its parameters, faults and properties are in src/swarm-tests/multi-paxos.ts.
+// Its parameters, faults and properties are in src/protocols/swarm-tests/multi-paxos.ts.
 export default multiPaxosSwarmTest()

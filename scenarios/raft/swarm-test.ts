@@ -1,4 +1,4 @@
 import { raftSwarmTest } from 'lightcone/raft'
 
-// Its parameters, faults and properties are in src/swarm-tests/raft.ts.
+// Its parameters, faults and properties are in src/protocols/swarm-tests/raft.ts.
 export default raftSwarmTest()

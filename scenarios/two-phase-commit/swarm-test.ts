@@ -1,4 +1,4 @@
 import { twoPhaseCommitSwarmTest } from 'lightcone/two-phase-commit'
 
-// Its parameters, faults and properties are in src/swarm-tests/two-phase-commit.ts.
+// Its parameters, faults and properties are in src/protocols/swarm-tests/two-phase-commit.ts.
 export default twoPhaseCommitSwarmTest()

@@ -12,10 +12,10 @@ import {
   UsageError,
   withParameters,
 } from 'lightcone'
-import { runCampaign } from '../../src/explore/campaign.ts'
-import type { ScriptItem } from '../../src/explore/recording/play-session.ts'
-import type { PlayableScenario } from '../../src/explore/recording/playable-scenario.ts'
-import type { BugFailure } from '../../src/explore/recording/story.ts'
+import type { ScriptItem } from '../../src/failures/recording/play-session.ts'
+import type { PlayableScenario } from '../../src/failures/recording/playable-scenario.ts'
+import type { BugFailure } from '../../src/failures/recording/story.ts'
+import { runCampaign } from '../../src/search/campaign/campaign.ts'
 import { mapValues, sortBy } from '../../src/simulator/data/collections.ts'
 import { scriptsByBug } from './special-bugs.ts'
 

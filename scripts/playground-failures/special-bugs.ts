@@ -1,6 +1,6 @@
 import { crash, heal, isolate, ms, partition, restart, wipe } from 'lightcone'
 import type { PaxosNode } from 'lightcone/paxos'
-import type { ScriptItem } from '../../src/explore/recording/play-session.ts'
+import type { ScriptItem } from '../../src/failures/recording/play-session.ts'
 
 /** The planted bugs that cannot show in the gallery, with the reason. */
 export const unreachableBugs: Readonly<Record<string, string>> = {

@@ -7,7 +7,7 @@ import * as multiPaxos from '../../scenarios/playground/live-multi-paxos.ts'
 import * as paxos from '../../scenarios/playground/live-paxos.ts'
 import * as raft from '../../scenarios/playground/live-raft.ts'
 import * as twoPhaseCommit from '../../scenarios/playground/live-two-phase-commit.ts'
-import { PlayableScenario } from '../../src/explore/recording/playable-scenario.ts'
+import { PlayableScenario } from '../../src/failures/recording/playable-scenario.ts'
 import { findFailure } from './search.ts'
 import { unreachableBugs } from './special-bugs.ts'
 

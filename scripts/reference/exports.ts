@@ -40,7 +40,7 @@ export interface Module {
   readonly exports: readonly Export[]
 }
 
-const MATCHERS_FILE = 'src/testing/vitest.ts'
+const MATCHERS_FILE = 'src/front-ends/testing/vitest.ts'
 
 /** A longer initializer is not shown. */
 const INITIALIZER_LENGTH_MAX = 120
@@ -50,9 +50,9 @@ export function readModules(): Module[] {
   const files = new Map([
     ['lightcone', 'src/lightcone.ts'],
     ['lightcone/course', 'src/course.ts'],
-    ['lightcone/fast-check', 'src/testing/fast-check.ts'],
+    ['lightcone/fast-check', 'src/front-ends/testing/fast-check.ts'],
     ['lightcone/vitest', MATCHERS_FILE],
-    ['lightcone/vitest-pool', 'src/testing/vitest-pool.ts'],
+    ['lightcone/vitest-pool', 'src/front-ends/testing/vitest-pool.ts'],
     ...readdirSync('src/entries')
       .filter((name) => name.endsWith('.ts'))
       .sort()

@@ -60,7 +60,7 @@ class Layout {
     this.root = modules.find(({ path }) => path === 'lightcone')!
     this.subpaths = modules.filter((module) => module !== this.root)
     const isProtocol = ({ file }: Export) =>
-      /^src\/(protocols|catalogue\/protocols|swarm-tests)\//.test(file)
+      /^src\/(catalogue\/)?protocols\/(?!problems|conformance)/.test(file)
     for (const one of this.root.exports)
       if (!isProtocol(one)) this.add(one, findGroup(one.name, one.file).page)
     // A name that several paths export goes to the one named like its folder.

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url'
-import { formatLicenceNotices } from '../../src/runner/loader/licence-notices.ts'
+import { formatLicenceNotices } from '../../src/platform/runner/loader/licence-notices.ts'
 import { readChapters } from '../chapters.mjs'
 import { listPages, readContents } from '../contents.mjs'
 

@@ -8,17 +8,20 @@ export {
   type AtomicCommitSuiteOptions,
   atomicCommitSuite,
   type CommitProtocol,
-} from '../conformance/atomic-commit.ts'
-export { consensusSuite } from '../conformance/consensus.ts'
-export type { Tolerance } from '../conformance/fault-profiles.ts'
+} from '../protocols/conformance/atomic-commit.ts'
+export { consensusSuite } from '../protocols/conformance/consensus.ts'
+export type { Tolerance } from '../protocols/conformance/fault-profiles.ts'
 export {
   type PlacementSuiteOptions,
   placementSuite,
-} from '../conformance/placement.ts'
-export type { MutablePlacement, PlacementFunction } from '../conformance/placement-contract.ts'
+} from '../protocols/conformance/placement.ts'
+export type {
+  MutablePlacement,
+  PlacementFunction,
+} from '../protocols/conformance/placement-contract.ts'
 export {
   type ReplicatedLogSuiteOptions,
   replicatedLogSuite,
-} from '../conformance/replicated-log.ts'
-export type { SuiteOptions, VerifiableSuiteOptions } from '../conformance/suite.ts'
-export type { ConsensusRequest, ConsensusResponse } from '../problems/consensus.ts'
+} from '../protocols/conformance/replicated-log.ts'
+export type { SuiteOptions, VerifiableSuiteOptions } from '../protocols/conformance/suite.ts'
+export type { ConsensusRequest, ConsensusResponse } from '../protocols/problems/consensus.ts'

@@ -130,4 +130,4 @@ export {
 } from '../protocols/consistent-hashing/store-properties.ts'
 export type { StoreNode } from '../protocols/consistent-hashing/store-state.ts'
 export type { View } from '../protocols/consistent-hashing/view.ts'
-export { storeSwarmTest } from '../swarm-tests/store.ts'
+export { storeSwarmTest } from '../protocols/swarm-tests/store.ts'

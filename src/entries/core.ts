@@ -3,13 +3,7 @@
  * for scripts whose start-up time matters. The command line uses it automatically for a file that
  * imports no other name.
  */
-export { always } from '../simulator/checkers/always.ts'
-export { alwaysStep } from '../simulator/checkers/always-step.ts'
-export { alwaysWithMemory } from '../simulator/checkers/always-with-memory.ts'
-// Makes a predicate on the cluster from one that is checked on each node.
-export { each } from '../simulator/checkers/each.ts'
-export { eventually } from '../simulator/checkers/eventually.ts'
-export { sometimes } from '../simulator/checkers/sometimes.ts'
+
 export { chaos } from '../simulator/faults/generators/chaos.ts'
 export { churn } from '../simulator/faults/generators/churn.ts'
 export { clockSkews } from '../simulator/faults/generators/clock-skews.ts'
@@ -41,6 +35,13 @@ export { racks } from '../simulator/node/machine.ts'
 export { part, parts } from '../simulator/node/parts/part.ts'
 // `later` declares a node that is absent at the start and can be added during the run.
 export { defineNode, defineProgram } from '../simulator/node/user-nodes.ts'
+export { always } from '../simulator/properties/always.ts'
+export { alwaysStep } from '../simulator/properties/always-step.ts'
+export { alwaysWithMemory } from '../simulator/properties/always-with-memory.ts'
+// Makes a predicate on the cluster from one that is checked on each node.
+export { each } from '../simulator/properties/each.ts'
+export { eventually } from '../simulator/properties/eventually.ts'
+export { sometimes } from '../simulator/properties/sometimes.ts'
 export { scenario } from '../simulator/simulation/scenario/define-scenario.ts'
 export { withParameters } from '../simulator/simulation/scenario/parameters.ts'
 export { simulate } from '../simulator/simulation/simulate.ts'

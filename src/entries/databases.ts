@@ -9,4 +9,4 @@ export {
   type Redis,
   type RedisOptions,
   redis,
-} from '../databases/databases.ts'
+} from '../real-code/databases/databases.ts'

@@ -5,13 +5,13 @@
  * `httpCall`, whose request and response are `HttpQuestion` and `HttpAnswer`.
  */
 
-export type { ProgramOptions } from '../programs/launch.ts'
-export { program, type Signal, signal } from '../programs/program.ts'
+export type { ProgramOptions } from '../real-code/programs/launch.ts'
+export { program, type Signal, signal } from '../real-code/programs/program.ts'
 export {
   dial,
   type HttpAnswer,
   type HttpQuestion,
   httpCall,
   type Line,
-} from '../programs/tcp-client.ts'
+} from '../real-code/programs/tcp-client.ts'
 export { runtimeFault } from '../simulator/faults/fault.ts'

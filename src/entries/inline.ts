@@ -8,19 +8,19 @@
  * `allowRealServers`.
  */
 
-import { installGlobals } from '../inline/globals/install.ts'
-import { watchForSkippedReplay } from '../inline/saved/test-file-end.ts'
-import { observeTestRunners } from '../inline/scheduling/test-runners.ts'
-import { liftTimeoutForDebugger } from '../testing/step-debugging.ts'
+import { installGlobals } from '../front-ends/simulated/globals/install.ts'
+import { watchForSkippedReplay } from '../front-ends/simulated/saved/test-file-end.ts'
+import { observeTestRunners } from '../front-ends/simulated/scheduling/test-runners.ts'
+import { liftTimeoutForDebugger } from '../front-ends/testing/step-debugging.ts'
 
-export type { SimulatedResult } from '../inline/inline-campaign.ts'
-export { allowRealServers } from '../inline/real-sockets/opt-out.ts'
-export type { NodeHandle, Sim, SimNode } from '../inline/sim-interface.ts'
-export { simulated } from '../inline/simulated.ts'
-export type { SimulatedOptions } from '../inline/simulated-options.ts'
-export type { Adapter, ConformanceOptions } from '../inline/suites/adapter.ts'
-export { checkConformance } from '../inline/suites/check-conformance.ts'
-export type { KeyValueAdapter } from '../inline/suites/key-value/adapter.ts'
+export type { SimulatedResult } from '../front-ends/simulated/inline-campaign.ts'
+export { simulated } from '../front-ends/simulated/simulated.ts'
+export type { SimulatedOptions } from '../front-ends/simulated/simulated-options.ts'
+export type { Adapter, ConformanceOptions } from '../front-ends/simulated/suites/adapter.ts'
+export { checkConformance } from '../front-ends/simulated/suites/check-conformance.ts'
+export type { KeyValueAdapter } from '../front-ends/simulated/suites/key-value/adapter.ts'
+export { allowRealServers } from '../real-code/inline/real-sockets/opt-out.ts'
+export type { NodeHandle, Sim, SimNode } from '../real-code/inline/sim-interface.ts'
 
 installGlobals()
 observeTestRunners()

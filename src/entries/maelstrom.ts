@@ -7,5 +7,5 @@ export {
   type MaelstromOptions,
   type MaelstromParts,
   maelstrom,
-} from '../programs/maelstrom/maelstrom.ts'
-export type { MaelstromWorkload } from '../programs/maelstrom/workloads.ts'
+} from '../real-code/programs/maelstrom/maelstrom.ts'
+export type { MaelstromWorkload } from '../real-code/programs/maelstrom/workloads.ts'

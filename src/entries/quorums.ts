@@ -2,7 +2,7 @@
  * `lightcone/quorums`: quorum systems for Raft and Paxos. `listed` takes explicit quorums, and
  * `brokenOnPurpose` skips the check that quorums intersect.
  */
-export { type QuorumBug, quorumBugs } from '../problems/quorums/bugs.ts'
+export { type QuorumBug, quorumBugs } from '../protocols/problems/quorums/bugs.ts'
 export {
   brokenOnPurpose,
   flexible,
@@ -14,5 +14,5 @@ export {
   type QuorumPhase,
   type Quorums,
   weighted,
-} from '../problems/quorums/quorums.ts'
-export type { Weights } from '../problems/quorums/rules.ts'
+} from '../protocols/problems/quorums/quorums.ts'
+export type { Weights } from '../protocols/problems/quorums/rules.ts'

@@ -56,4 +56,4 @@ export {
 export type { RaftState } from '../protocols/raft/properties/server-view.ts'
 export { raft } from '../protocols/raft/raft.ts'
 export type { RaftServer } from '../protocols/raft/state.ts'
-export { raftSwarmTest } from '../swarm-tests/raft.ts'
+export { raftSwarmTest } from '../protocols/swarm-tests/raft.ts'

@@ -7,6 +7,8 @@
  *   sent.
  * - `force` and `write` append a record to the log of a coordinator or a participant, in a variant.
  */
+
+export { twoPhaseCommitSwarmTest } from '../protocols/swarm-tests/two-phase-commit.ts'
 export { type TwoPhaseCommitBug, twoPhaseCommitBugs } from '../protocols/two-phase-commit/bugs.ts'
 export {
   type Coordinator,
@@ -28,4 +30,3 @@ export {
   participant,
 } from '../protocols/two-phase-commit/participant.ts'
 export { twoPhaseCommitProperties } from '../protocols/two-phase-commit/properties.ts'
-export { twoPhaseCommitSwarmTest } from '../swarm-tests/two-phase-commit.ts'

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { loadScenario } from '../../src/runner/loader/scenario-loader.ts'
+import { loadScenario } from '../../src/platform/runner/loader/scenario-loader.ts'
 import type { Scenario } from '../../src/simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../src/simulator/simulation/simulate.ts'
 

@@ -1,10 +1,10 @@
 import { afterAll, expect, it } from 'vitest'
-import { shippedCourse } from '../../src/learn/grading/bundled-course.ts'
-import { readCourse } from '../../src/learn/grading/course-folder.ts'
-import { validateExercise } from '../../src/learn/grading/course-validation.ts'
-import type { ExerciseFolder } from '../../src/learn/grading/exercise-folder.ts'
-import { Grader } from '../../src/learn/grading/grader.ts'
-import { SandboxPool } from '../../src/learn/grading/sandbox-pool.ts'
+import { shippedCourse } from '../../src/front-ends/learn/grading/bundled-course.ts'
+import { readCourse } from '../../src/front-ends/learn/grading/course-folder.ts'
+import { validateExercise } from '../../src/front-ends/learn/grading/course-validation.ts'
+import type { ExerciseFolder } from '../../src/front-ends/learn/grading/exercise-folder.ts'
+import { Grader } from '../../src/front-ends/learn/grading/grader.ts'
+import { SandboxPool } from '../../src/front-ends/learn/grading/sandbox-pool.ts'
 
 export const { exercises } = readCourse(shippedCourse)
 

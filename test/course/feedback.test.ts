@@ -1,8 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { countRows, formatKeys, formatScreen } from '../../src/cli/output/lesson-screen.ts'
-import { renderMarkdown } from '../../src/cli/output/terminal-markdown.ts'
-import { replaceRegions } from '../../src/learn/grading/regions.ts'
-import { findMarkedLine } from '../learn/grading/throwing-answers.ts'
+import {
+  countRows,
+  formatKeys,
+  formatScreen,
+} from '../../src/front-ends/cli/output/lesson-screen.ts'
+import { renderMarkdown } from '../../src/front-ends/cli/output/terminal-markdown.ts'
+import { replaceRegions } from '../../src/front-ends/learn/grading/regions.ts'
+import { findMarkedLine } from '../front-ends/learn/grading/throwing-answers.ts'
 import { exercises, useGrader } from './exercise-suite.ts'
 
 const grader = useGrader()

@@ -1,10 +1,13 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { listTargets } from '../../src/learn/chapters/markdown.ts'
-import { shippedCourse } from '../../src/learn/grading/bundled-course.ts'
-import { listChapters, readCourse } from '../../src/learn/grading/course-folder.ts'
-import { findResources, resolveTarget } from '../../src/learn/publishing/text-resources.ts'
+import { listTargets } from '../../src/front-ends/learn/chapters/markdown.ts'
+import { shippedCourse } from '../../src/front-ends/learn/grading/bundled-course.ts'
+import { listChapters, readCourse } from '../../src/front-ends/learn/grading/course-folder.ts'
+import {
+  findResources,
+  resolveTarget,
+} from '../../src/front-ends/learn/publishing/text-resources.ts'
 
 const course = readCourse(shippedCourse)
 

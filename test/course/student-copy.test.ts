@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { removeEarlierSolutions } from '../../src/learn/publishing/student-copy.ts'
-import { BuiltCommand } from '../cli/built-command.ts'
+import { removeEarlierSolutions } from '../../src/front-ends/learn/publishing/student-copy.ts'
+import { BuiltCommand } from '../front-ends/cli/built-command.ts'
 import { exercises } from './exercise-suite.ts'
 
 const squeeze = (code: string) => code.replace(/[\s;]/g, '').replace(/["`]/g, "'")

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { builtPackage } from '../cli/built-package.ts'
+import { builtPackage } from '../front-ends/cli/built-package.ts'
 
 function runCase(name: string, coverageFolder = '') {
   const entry = pathToFileURL(join(builtPackage(), 'dist/entries/inline.js'))
-  return spawnSync(process.execPath, ['test/inline/idle-hooks.mjs', entry.href, name], {
+  return spawnSync(process.execPath, ['test/real-code/inline/idle-hooks.mjs', entry.href, name], {
     encoding: 'utf8',
     env: { ...process.env, NODE_V8_COVERAGE: coverageFolder },
     timeout: 100_000,

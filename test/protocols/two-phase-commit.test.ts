@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { ledger } from '../../src/problems/ledger.ts'
-import { transactionClient } from '../../src/problems/workloads/transaction-client.ts'
-import { transfers } from '../../src/problems/workloads/transactions.ts'
+import { ledger } from '../../src/protocols/problems/ledger.ts'
+import { transactionClient } from '../../src/protocols/problems/workloads/transaction-client.ts'
+import { transfers } from '../../src/protocols/problems/workloads/transactions.ts'
 import { twoPhaseCommitBugs } from '../../src/protocols/two-phase-commit/bugs.ts'
 import { type Coordinator, coordinator } from '../../src/protocols/two-phase-commit/coordinator.ts'
 import {

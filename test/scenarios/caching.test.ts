@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import early from '../../scenarios/caching/bugs/deletes-before-writing.ts'
 import far from '../../scenarios/caching/write-from-the-far-region.ts'
 import { ms, simulate, withParameters } from '../../src/engine.ts'
-import { renderViewAsText } from '../viewer/render-view-text.ts'
+import { renderViewAsText } from '../front-ends/viewer/render-view-text.ts'
 import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('caching', {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import outage from '../../scenarios/load-balancing/outage-of-ten-seconds-never-ends.ts'
 import { seconds } from '../../src/engine.ts'
-import { renderViewAsText } from '../viewer/render-view-text.ts'
+import { renderViewAsText } from '../front-ends/viewer/render-view-text.ts'
 import { itPassesScenarios } from './passing-scenarios.ts'
 
 itPassesScenarios('load-balancing', {

@@ -1,5 +1,5 @@
-import type { PlantedBug } from '../../src/problems/planted-bug.ts'
-import { browserModules } from '../../src/runner/package-paths.ts'
+import { browserModules } from '../../src/platform/package-paths.ts'
+import type { PlantedBug } from '../../src/protocols/problems/planted-bug.ts'
 import type { PlantedBugNote } from '../../src/simulator/node/variants/originals.ts'
 
 /** Lists the entries of the tables, such as `raftBugs`, that the entry points export. */

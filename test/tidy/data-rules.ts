@@ -7,7 +7,8 @@ import {
 } from './syntax.ts'
 
 /** Where users' values are compared and described. `checkers/formats` reads and writes JSON. */
-const handlesUserValues = /^src\/(simulator\/checkers(?!\/formats)|problems|protocols|catalogue)\//
+const handlesUserValues =
+  /^src\/(simulator\/(checkers(?!\/formats)|properties)|protocols(?!\/(conformance|swarm-tests))|catalogue)\//
 
 /** JSON loses maps, sets and infinities, throws on a bigint and depends on key order. */
 export function findDataViolations(source: Source): RuleViolation[] {

@@ -7,21 +7,13 @@ import {
 } from './syntax.ts'
 
 /** Spies are the subject of these tests, not their tool. */
-const spyTests = 'test/inline/globals/spies.test.ts'
+const spyTests = 'test/real-code/inline/globals/spies.test.ts'
 
 /** Tests of the project as a whole, which need not mirror a source file. */
 const projectTests = [
-  'test/tidy.test.ts',
   'test/tidy/',
-  'test/combinations.test.ts',
-  'test/stack-traces.test.ts',
-  'test/cyclic-states.test.ts',
-  'test/ci-stages.test.ts',
-  'test/test-selection.test.ts',
-  'test/combinations/',
-  'test/snapshots/',
-  'test/failing-properties.test.ts',
-  'test/failing-properties/',
+  'test/product/',
+  'test/environments/',
   'test/catalogue/systems/cluster-properties.test.ts',
   'test/catalogue/systems/client-options.test.ts',
   'test/catalogue/systems/clusters.test.ts',
@@ -30,24 +22,9 @@ const projectTests = [
   'test/catalogue/systems/regressions/',
   'test/catalogue/systems/wall-clock.test.ts',
   'test/course/figures.test.ts',
-  'test/modes.test.ts',
-  'test/modes/',
-  'test/selfcheck/',
-  'test/released.test.ts',
-  'test/released-names.test.ts',
-  'test/released-interface.test.ts',
   'test/released/',
-  'test/installed/',
-  'test/external/',
-  'test/languages/',
-  'test/servers/',
-  'test/services/',
-  'test/sqlite/',
-  'test/exhaustive/',
-  'test/browser/',
-  'test/firefox/',
+  'test/real-code/external/',
   'test/course/',
-  'test/docs/',
   'test/simulator/data/modes.test.ts',
   'test/cases.ts',
   'test/setup.ts',

@@ -9,58 +9,101 @@ import {
   type Source,
 } from './syntax.ts'
 
-/**
- * The layer rule: a file in `src/` may import only from its own folder and from lower ranks, not
- * from a higher rank or another folder of the same rank.
- */
-const ranks: Readonly<Record<string, number>> = {
-  'simulator/kernel': 0,
-  'simulator/data': 1,
-  'simulator/options': 2,
-  'simulator/metrics': 3,
-  'simulator/network': 3,
-  'simulator/storage': 3,
-  'simulator/node': 4,
-  'simulator/faults': 5,
-  'simulator/trace': 6,
-  'simulator/checkers': 7,
-  problems: 8,
-  protocols: 9,
-  'catalogue/protocols': 9,
-  'problems/workloads': 9,
-  'simulator/simulation': 10,
-  'catalogue/systems': 10,
-  conformance: 11,
-  'swarm-tests': 11,
-  entries: 12,
-  explore: 12,
-  verify: 12,
-  'engine.ts': 13,
-  'learn/chapters': 13,
-  'learn/exercises': 13,
-  'learn/answers': 14,
-  'lightcone.ts': 14,
-  'course.ts': 14,
-  corpus: 14,
-  compiler: 14,
-  processes: 14,
-  credentials: 15,
-  progress: 16,
-  external: 17,
-  programs: 17,
-  runner: 18,
-  'learn/grading': 19,
-  'learn/publishing': 20,
-  testing: 21,
-  cli: 21,
-  viewer: 21,
-  'learn/browser': 22,
-  inline: 22,
-  databases: 23,
-}
+const within = (folder: string, ...names: (string | string[])[]): string[][] =>
+  names.map((layer) => [layer].flat().map((name) => posix.join(folder, name)))
 
-/** The highest rank of the engine, which runs unchanged in a browser. */
-const engineRank = 13
+/**
+ * The layer rule: a file in `src/` may import only from its own folder and from earlier layers. The
+ * folders of one layer never import each other. `.` stands for the files directly in a folder.
+ */
+const layers: readonly (readonly string[])[] = [
+  ...within(
+    'simulator',
+    'kernel',
+    'data',
+    'options',
+    ['metrics', 'network', 'storage'],
+    'node',
+    'faults',
+    'trace',
+    'checkers',
+    'properties',
+    'simulation',
+  ),
+  ...within('protocols', 'problems', ['.', 'problems/workloads'], ['conformance', 'swarm-tests']),
+  ...within('catalogue', 'protocols', 'systems'),
+  ...within(
+    'search',
+    'runs',
+    ['coverage', 'departures', 'fault-model'],
+    ['guided', 'systematic', 'verify'],
+    'races',
+    'campaign',
+  ),
+  ...within(
+    'failures',
+    'plans',
+    'schedules',
+    'trials',
+    'steps',
+    ['cuts', 'replay', 'diff.ts'],
+    'regression',
+    'shrink',
+    'explain',
+    'diagram',
+    'recording',
+  ),
+  ...within('.', 'entries', 'engine.ts', 'lightcone.ts'),
+  ...within(
+    'platform',
+    '.',
+    ['compiler', 'corpus', 'processes'],
+    'credentials',
+    'progress',
+    'runner',
+  ),
+  ...within('real-code', 'shared', ['external', 'programs']),
+  ...within(
+    'real-code/inline',
+    '.',
+    'generated',
+    'run',
+    'known',
+    'report',
+    'checks',
+    'programs',
+    'globals',
+    'sockets',
+    'real-sockets',
+    'fakes',
+  ),
+  ...within('real-code', 'databases'),
+  ...within('front-ends/learn', ['chapters', 'exercises'], 'answers', 'grading', 'publishing'),
+  ...within('.', 'course.ts'),
+  ...within('front-ends', ['cli', 'testing', 'viewer'], 'learn/browser'),
+  ...within(
+    'front-ends/simulated',
+    'jest',
+    'vitest',
+    'globals',
+    'scheduling',
+    'generated',
+    'checks',
+    'known',
+    'jobs',
+    'saved',
+    'report',
+    '.',
+    'suites',
+  ),
+]
+
+const ranks: Readonly<Record<string, number>> = Object.fromEntries(
+  layers.flatMap((units, rank) => units.map((unit) => [unit, rank])),
+)
+
+/** The shipped protocols share one rank. */
+const protocolFolders = /^protocols\/(?!problems|conformance|swarm-tests)/
 
 /**
  * The only lower-rank modules that protocols and systems may import, so that they can run outside
@@ -75,7 +118,8 @@ const protocolImports = [
   'simulator/options/',
   'simulator/node/',
   'simulator/checkers/',
-  'problems/',
+  'simulator/properties/',
+  'protocols/problems/',
 ]
 
 /** Systems are built from protocols, and include their clients. */
@@ -97,8 +141,24 @@ const modelImports: Readonly<Record<string, readonly string[]>> = {
   'catalogue/systems': systemImports,
 }
 
+/** The entry points that need Node, and the folder whose rank each has. */
+const nodeEntries: Readonly<Record<string, string>> = {
+  'entries/host.ts': 'real-code/programs',
+  'entries/maelstrom.ts': 'real-code/programs',
+  'entries/databases.ts': 'real-code/databases',
+  'entries/external.ts': 'real-code/external',
+  'entries/inline.ts': 'front-ends/simulated/suites',
+}
+
+/** Imports that the ranks alone would allow: importer, target and reason. */
+const forbiddenImports: readonly (readonly [RegExp, RegExp, string])[] = [
+  [/^protocols\/problems/, /^simulator\/simulation$/, 'problems run outside the simulator too'],
+  [/^(search|failures)/, /^protocols$/, 'searches know no shipped protocol'],
+  [/^entries$/, /^(search|failures)/, 'an entry point for a protocol loads no search'],
+]
+
 /** The only files that may import the catalogue. */
-const catalogueImporters = /^src\/(catalogue|entries|viewer\/views)\//
+const catalogueImporters = /^src\/(catalogue|entries|front-ends\/viewer\/views)\//
 
 /**
  * Systems that build on other systems, as the originals do. `batch` is shared by MapReduce and
@@ -114,17 +174,18 @@ const enginePackages = ['seedrandom', 'immer', '@noble/hashes']
 
 /** Packages that each folder above the engine may import besides the engine's. */
 const outerPackages: Readonly<Record<string, readonly string[]>> = {
-  corpus: ['@exodus/bytes'],
-  compiler: ['import-meta-resolve', 'typescript-6'],
-  programs: ['rolldown'],
-  testing: ['fast-check', 'vitest'],
-  runner: ['ioredis', 'rolldown', 'tinypool'],
-  'learn/answers': ['typescript-6'],
-  'learn/grading': ['fflate', 'rolldown'],
-  'learn/chapters': ['marked'],
-  cli: ['commander', 'marked'],
-  inline: ['rolldown', 'vitest'],
-  'learn/browser': [
+  'platform/corpus': ['@exodus/bytes'],
+  'platform/compiler': ['import-meta-resolve', 'typescript-6'],
+  'real-code/shared': ['rolldown'],
+  'front-ends/testing': ['fast-check', 'vitest'],
+  'platform/runner': ['ioredis', 'rolldown', 'tinypool'],
+  'front-ends/learn/answers': ['typescript-6'],
+  'front-ends/learn/grading': ['fflate', 'rolldown'],
+  'front-ends/learn/chapters': ['marked'],
+  'front-ends/cli': ['commander', 'marked'],
+  'real-code/inline': ['rolldown'],
+  'front-ends/simulated': ['rolldown', 'vitest'],
+  'front-ends/learn/browser': [
     'preact',
     '@preact/signals',
     '@codemirror',
@@ -138,12 +199,16 @@ const outerPackages: Readonly<Record<string, readonly string[]>> = {
     'temml',
     'typescript-6',
   ],
-  viewer: ['preact', '@preact/signals'],
+  'front-ends/viewer': ['preact', '@preact/signals'],
 }
 
 /** Whether a file is part of the engine. */
 export function isEngine(path: string): boolean {
-  return path.startsWith('src/') && (ranks[getUnit(path)] ?? 0) <= engineRank
+  const unit = getUnit(path)
+  return (
+    path.startsWith('src/') &&
+    ((ranks[unit] ?? 0) <= ranks['engine.ts']! || /learn\/(chapters|exercises)$/.test(unit))
+  )
 }
 
 /** The imports of one file of `src/` that the layer rule forbids. */
@@ -162,17 +227,17 @@ export function findLayerViolations(source: Source): RuleViolation[] {
           rank,
           posix.join(posix.dirname(source.path), specifier),
         )
-      : checkPackageImport(unit, rank, specifier)
+      : checkPackageImport(source.path, specifier)
     return message === null ? [] : [formatViolation(source, start, message)]
   })
 }
 
 /** Redirects the output of users' code to standard error, and prints nothing itself. */
-const userConsole = 'src/runner/loader/user-console.ts'
+const userConsole = 'src/platform/runner/loader/user-console.ts'
 
-/** Finds uses of the terminal or the command line in `src/runner`; those belong to `src/cli`. */
+/** Finds uses of the terminal or the command line in `src/platform/runner`; those belong to `src/front-ends/cli`. */
 export function findTerminalAccess(source: Source): RuleViolation[] {
-  if (getUnit(source.path) !== 'runner' || source.path === userConsole) return []
+  if (getUnit(source.path) !== 'platform/runner' || source.path === userConsole) return []
   const processMembers = source.nodes.filter(
     ({ type, object, property }) =>
       type === 'MemberExpression' &&
@@ -219,6 +284,8 @@ function checkRelativeImport(
   if (targetRank === undefined) return `imports ${target}, whose folder has no rank`
   if (target.startsWith('src/catalogue/') && !catalogueImporters.test(path))
     return `imports ${target}: only entry points and views import the catalogue`
+  const forbidden = forbiddenImports.find(([from, to]) => from.test(unit) && to.test(targetUnit))
+  if (forbidden !== undefined) return `imports ${target}: ${forbidden[2]}`
   const allowedPaths = modelImports[unit]
   if (targetUnit === unit) {
     if (
@@ -242,9 +309,11 @@ function checkRelativeImport(
   return null
 }
 
-function checkPackageImport(unit: string, rank: number, specifier: string): string | null {
-  if (rank > engineRank && (specifier.startsWith('node:') || specifier === computed)) return null
-  const allowed = [...enginePackages, ...(outerPackages[unit] ?? [])]
+function checkPackageImport(path: string, specifier: string): string | null {
+  if (!isEngine(path) && (specifier.startsWith('node:') || specifier === computed)) return null
+  const unit = getUnit(path)
+  const own = Object.entries(outerPackages).find(([folder]) => unit.startsWith(folder))
+  const allowed = [...enginePackages, ...(own?.[1] ?? [])]
   return allowed.some((name) => specifier === name || specifier.startsWith(`${name}/`))
     ? null
     : `imports ${specifier}: of packages, ${unit} may import ${allowed.join(', ')}`
@@ -252,14 +321,19 @@ function checkPackageImport(unit: string, rank: number, specifier: string): stri
 
 /** Returns the ranked folder of a file in `src/`, or its own name if it is in none. */
 function getUnit(path: string): string {
-  // The entry points that need Node.
-  if (/^src\/entries\/(host|maelstrom)\.ts$/.test(path)) return 'programs'
-  if (path === 'src/entries/databases.ts') return 'databases'
-  if (path === 'src/entries/external.ts') return 'external'
-  if (path === 'src/entries/inline.ts') return 'inline'
-  if (/^src\/(catalogue|learn|simulator|problems\/workloads)\//.test(path))
-    return path.split('/').slice(1, 3).join('/')
-  return path.split('/')[1] ?? ''
+  const file = path.slice('src/'.length)
+  if (Object.hasOwn(nodeEntries, file)) return nodeEntries[file]!
+  if (protocolFolders.test(file)) return 'protocols'
+  const segments = file.split('/')
+  const prefixes = segments.map((_, index) => segments.slice(0, index + 1).join('/'))
+  // A folder that is divided into ranked subfolders lends its own rank only to its files.
+  const isDivided = (folder: string) =>
+    folder !== 'protocols/problems' &&
+    Object.keys(ranks).some((unit) => unit.startsWith(`${folder}/`))
+  const unit = prefixes.findLast((prefix) => prefix in ranks)
+  return unit === undefined || (isDivided(unit) && unit !== posix.dirname(file))
+    ? posix.dirname(file)
+    : unit
 }
 
 /** The protocol or system that a file belongs to. */

@@ -12,7 +12,7 @@ import {
 const asynchronousFunctions = new Set(['assert', 'sample', 'statistics'])
 
 /** It collects the results of a run that it knows to be complete. */
-const synchronousRunner = 'src/testing/fast-check/compatibility.ts'
+const synchronousRunner = 'src/front-ends/testing/fast-check/compatibility.ts'
 
 export function findUnawaitedProperties(source: Source): RuleViolation[] {
   if (source.path === synchronousRunner) return []

@@ -1,12 +1,12 @@
 // A simulated client that makes nodes join and leave the consistent-hashing store.
 
-import { without } from '../../problems/node-lists.ts'
-import { getGrowingTimeout } from '../../problems/server-rotation.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { BaseContext, NodeId } from '../../simulator/node/context.ts'
 import { defineProgram } from '../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
+import { without } from '../problems/node-lists.ts'
+import { getGrowingTimeout } from '../problems/server-rotation.ts'
 import { checkMember } from './placement/membership.ts'
 import type { Member } from './placement/placement.ts'
 import type { MembershipChange, StoreMessage } from './store-messages.ts'

@@ -1,6 +1,6 @@
-import { type Cell, compareVersions, neverWritten, type Version } from '../../problems/key-value.ts'
 import { getField, setField } from '../../simulator/data/kind.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
+import { type Cell, compareVersions, neverWritten, type Version } from '../problems/key-value.ts'
 import { getPartitioning } from './partitioning.ts'
 import type { Messages } from './store-messages.ts'
 import { getCell, mergeCell, type StoreContext, type StoreNode } from './store-state.ts'

@@ -1,5 +1,5 @@
-import { createRuleSelector, type PlantedBug } from '../../problems/planted-bug.ts'
 import * as is from '../../simulator/options/checks.ts'
+import { createRuleSelector, type PlantedBug } from '../problems/planted-bug.ts'
 import { type PlacementBug, type PlacementMutant, placementBugs } from './placement/bugs.ts'
 import { type StoreRules, storeRules } from './rules.ts'
 

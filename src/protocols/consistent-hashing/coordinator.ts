@@ -1,9 +1,9 @@
 // The coordinator's side of quorum reads and writes. A view is a numbered membership of the store.
 
-import { compareVersions, type KeyValueRequest, neverWritten } from '../../problems/key-value.ts'
-import { difference } from '../../problems/node-lists.ts'
 import { ms } from '../../simulator/kernel/time.ts'
 import type { WithReplacedRules } from '../../simulator/node/variants/named-rules.ts'
+import { compareVersions, type KeyValueRequest, neverWritten } from '../problems/key-value.ts'
+import { difference } from '../problems/node-lists.ts'
 import { selectRules } from './bugs.ts'
 import type { StoreRules } from './rules.ts'
 import type { StoreOptions } from './settings.ts'

@@ -1,6 +1,6 @@
-import type { Cell } from '../../problems/key-value.ts'
 import { setField } from '../../simulator/data/kind.ts'
 import { ms } from '../../simulator/kernel/time.ts'
+import type { Cell } from '../problems/key-value.ts'
 import { restartPhases } from './coordinator.ts'
 import { getPartitioning } from './partitioning.ts'
 import { mayReceiveKeys, receivesKey } from './preference-list.ts'

@@ -2,11 +2,11 @@
 // view is complete once its members have finished their *transfer*: fetching their new keys from
 // `base`, the previous view's members.
 
-import { addOnce, without } from '../../problems/node-lists.ts'
 import type { Context, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
+import { addOnce, without } from '../problems/node-lists.ts'
 import { checkBug, selectRules } from './bugs.ts'
 import { checkMember, createMembership } from './placement/membership.ts'
 import type { Member } from './placement/placement.ts'

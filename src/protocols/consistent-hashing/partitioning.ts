@@ -1,6 +1,6 @@
-import { difference } from '../../problems/node-lists.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
+import { difference } from '../problems/node-lists.ts'
 import { getCached } from './bounded-cache.ts'
 import { type ConsistentHashingBug, selectRules } from './bugs.ts'
 import { type PlacementMutant, placementBugs } from './placement/bugs.ts'

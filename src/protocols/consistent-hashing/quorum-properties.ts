@@ -1,14 +1,14 @@
-import { compareVersions, type Version } from '../../problems/key-value.ts'
-import {
-  ChangeCursor,
-  isTracked,
-  withChangeTracking,
-} from '../../simulator/checkers/changes/change-tracking.ts'
-import { createKindProperty, type NodeView } from '../../simulator/checkers/property.ts'
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { fingerprint } from '../../simulator/data/fingerprint.ts'
 import { getField, setField } from '../../simulator/data/kind.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
+import {
+  ChangeCursor,
+  isTracked,
+  withChangeTracking,
+} from '../../simulator/properties/changes/change-tracking.ts'
+import { createKindProperty, type NodeView } from '../../simulator/properties/property.ts'
+import { compareVersions, type Version } from '../problems/key-value.ts'
 import { createStoreChangeDetector } from './store-change-detector.ts'
 import { storeNode } from './store-node.ts'
 import { getCell, type StoreNode, servesKey } from './store-state.ts'

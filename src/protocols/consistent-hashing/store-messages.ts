@@ -1,5 +1,5 @@
-import type { Cell, KeyValueRequest, KeyValueResponse, Version } from '../../problems/key-value.ts'
 import type { MessagesByType, NodeId } from '../../simulator/node/context.ts'
+import type { Cell, KeyValueRequest, KeyValueResponse, Version } from '../problems/key-value.ts'
 import type { Member } from './placement/placement.ts'
 import type { View } from './view.ts'
 

@@ -1,10 +1,11 @@
-import { compareVersions, neverWritten } from '../../problems/key-value.ts'
-import { alwaysStep } from '../../simulator/checkers/always-step.ts'
-import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
+import { getField, setField } from '../../simulator/data/kind.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import { alwaysStep } from '../../simulator/properties/always-step.ts'
+import { alwaysWithMemory } from '../../simulator/properties/always-with-memory.ts'
 import {
   ChangeCursor,
   withChangeTracking,
-} from '../../simulator/checkers/changes/change-tracking.ts'
+} from '../../simulator/properties/changes/change-tracking.ts'
 import {
   type CheckResult,
   filterByKind,
@@ -13,10 +14,9 @@ import {
   type Property,
   toViolationMessage,
   type WatchedNodes,
-} from '../../simulator/checkers/property.ts'
-import { shippedList } from '../../simulator/checkers/shipped-list.ts'
-import { getField, setField } from '../../simulator/data/kind.ts'
-import type { NodeId } from '../../simulator/node/context.ts'
+} from '../../simulator/properties/property.ts'
+import { shippedList } from '../../simulator/properties/shipped-list.ts'
+import { compareVersions, neverWritten } from '../problems/key-value.ts'
 import { preferenceList } from './preference-list.ts'
 import { noReadQuorumIsStale } from './quorum-properties.ts'
 import { storeNode } from './store-node.ts'

@@ -1,6 +1,6 @@
-import { type Cell, compareVersions, neverWritten, type Version } from '../../problems/key-value.ts'
 import { getField, setField } from '../../simulator/data/kind.ts'
 import type { Caller, Context, NodeId } from '../../simulator/node/context.ts'
+import { type Cell, compareVersions, neverWritten, type Version } from '../problems/key-value.ts'
 import { preferenceList, receivesKey } from './preference-list.ts'
 import type { StoreOptions, StoreSettings } from './settings.ts'
 import type { StoreMessage } from './store-messages.ts'

@@ -1,14 +1,14 @@
-import { difference } from '../../problems/node-lists.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import * as is from '../../simulator/options/checks.ts'
+import type { WatchedNodes } from '../../simulator/properties/property.ts'
+import { difference } from '../problems/node-lists.ts'
 import {
   isQuorum,
   listQuorumServers,
   type QuorumPhase,
   type Quorums,
-} from '../../problems/quorums/quorums.ts'
-import { validateQuorums } from '../../problems/quorums/validation.ts'
-import type { WatchedNodes } from '../../simulator/checkers/property.ts'
-import type { NodeId } from '../../simulator/node/context.ts'
-import * as is from '../../simulator/options/checks.ts'
+} from '../problems/quorums/quorums.ts'
+import { validateQuorums } from '../problems/quorums/validation.ts'
 
 /**
  * The acceptors' quorums: either the number of acceptors, of which any majority is a quorum, or an

@@ -1,4 +1,4 @@
-import { createRuleSelector, type PlantedBug } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type PlantedBug } from '../problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** A planted Paxos bug with its faulty rule overrides. */

@@ -1,11 +1,3 @@
-import { listSameKindNodes } from '../../problems/node-lists.ts'
-import {
-  isQuorum,
-  listQuorumServers,
-  type QuorumPhase,
-  type Quorums,
-} from '../../problems/quorums/quorums.ts'
-import { validateQuorums } from '../../problems/quorums/validation.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../simulator/node/context.ts'
 import type { HandlerTypes, NodeFactory } from '../../simulator/node/definition.ts'
@@ -13,6 +5,14 @@ import type { NodeParts } from '../../simulator/node/definition-fields.ts'
 import { withParsedOptions } from '../../simulator/node/parsed-options.ts'
 import type { WithReplacedRules } from '../../simulator/node/variants/named-rules.ts'
 import * as is from '../../simulator/options/checks.ts'
+import { listSameKindNodes } from '../problems/node-lists.ts'
+import {
+  isQuorum,
+  listQuorumServers,
+  type QuorumPhase,
+  type Quorums,
+} from '../problems/quorums/quorums.ts'
+import { validateQuorums } from '../problems/quorums/validation.ts'
 import { selectRules } from './bugs.ts'
 import type { PaxosMessage, Value } from './messages.ts'
 import type { Rules } from './rules.ts'

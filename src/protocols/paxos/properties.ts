@@ -1,13 +1,13 @@
 // The properties of single-decree Paxos, for `paxos()` nodes, which play all three roles, and for
 // standalone roles.
 
-import { agreement, everyoneDecides, validity } from '../../problems/consensus.ts'
-import { alwaysStepUncopied } from '../../simulator/checkers/always-step.ts'
-import { alwaysWithMemory } from '../../simulator/checkers/always-with-memory.ts'
-import type { EventuallyOptions } from '../../simulator/checkers/eventually.ts'
-import type { Property } from '../../simulator/checkers/property.ts'
 import { fingerprint } from '../../simulator/data/fingerprint.ts'
 import type { NodeKind } from '../../simulator/node/context.ts'
+import { alwaysStepUncopied } from '../../simulator/properties/always-step.ts'
+import { alwaysWithMemory } from '../../simulator/properties/always-with-memory.ts'
+import type { EventuallyOptions } from '../../simulator/properties/eventually.ts'
+import type { Property } from '../../simulator/properties/property.ts'
+import { agreement, everyoneDecides, validity } from '../problems/consensus.ts'
 import { type Acceptor, acceptor } from './acceptor.ts'
 import { checkDeciders, type Deciders, formsQuorum } from './acceptor-quorums.ts'
 import { compareBallots, describeDecrease, formatBallot } from './ballot.ts'

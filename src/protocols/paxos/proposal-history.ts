@@ -1,9 +1,9 @@
 // The history of accepted proposals that the Paxos properties keep, and the check of P2c on it. A
 // check returns a `CheckResult`: `true`, or a violation message.
 
-import type { CheckResult, WatchedNodes } from '../../simulator/checkers/property.ts'
 import { fingerprint } from '../../simulator/data/fingerprint.ts'
 import { formatValue } from '../../simulator/data/format.ts'
+import type { CheckResult, WatchedNodes } from '../../simulator/properties/property.ts'
 import { type Deciders, hasQuorumWithout } from './acceptor-quorums.ts'
 import { type Ballot, compareBallots, formatBallot } from './ballot.ts'
 

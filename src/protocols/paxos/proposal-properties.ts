@@ -1,16 +1,16 @@
 // The steps of the Paxos safety proof (Lamport 2001), as properties. An observer returns `true`, a
 // violation message, or `null` when it has nothing to check.
 
-import { addOnce, listIds } from '../../problems/node-lists.ts'
-import { alwaysStep } from '../../simulator/checkers/always-step.ts'
+import { fingerprint } from '../../simulator/data/fingerprint.ts'
+import type { NodeKind } from '../../simulator/node/context.ts'
+import { alwaysStep } from '../../simulator/properties/always-step.ts'
 import {
   createMemoryProperty,
   filterByKind,
   type Property,
-} from '../../simulator/checkers/property.ts'
-import { shippedList } from '../../simulator/checkers/shipped-list.ts'
-import { fingerprint } from '../../simulator/data/fingerprint.ts'
-import type { NodeKind } from '../../simulator/node/context.ts'
+} from '../../simulator/properties/property.ts'
+import { shippedList } from '../../simulator/properties/shipped-list.ts'
+import { addOnce, listIds } from '../problems/node-lists.ts'
 import { type Acceptor, acceptor } from './acceptor.ts'
 import {
   checkDeciders,

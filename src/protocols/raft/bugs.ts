@@ -1,6 +1,6 @@
-import { difference } from '../../problems/node-lists.ts'
-import type { PlantedBug } from '../../problems/planted-bug.ts'
-import { applyOnce, type Replica } from '../../problems/sessions.ts'
+import { difference } from '../problems/node-lists.ts'
+import type { PlantedBug } from '../problems/planted-bug.ts'
+import { applyOnce, type Replica } from '../problems/sessions.ts'
 import { lastIndex, termAt } from './log.ts'
 import { findReplicatedIndex, type Rules, rules } from './rules.ts'
 

@@ -1,15 +1,10 @@
 // Committing and applying Raft log entries. Figures cite Ongaro & Ousterhout (2014).
 
-import {
-  type Applied,
-  newReplica,
-  type Replica,
-  serializeReplica,
-} from '../../problems/sessions.ts'
-import type { StateMachine } from '../../problems/state-machine.ts'
 import { clone } from '../../simulator/data/clone.ts'
 import { deserialize } from '../../simulator/data/serialize.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
+import { type Applied, newReplica, type Replica, serializeReplica } from '../problems/sessions.ts'
+import type { StateMachine } from '../problems/state-machine.ts'
 import { isCompactionPaused } from './catch-up.ts'
 import type { Ctx } from './context.ts'
 import {

@@ -1,7 +1,7 @@
-import { readUptime } from '../../problems/uptime.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Context } from '../../simulator/node/context.ts'
 import type { NodeParts } from '../../simulator/node/definition-fields.ts'
+import { readUptime } from '../problems/uptime.ts'
 import type { Message } from './messages.ts'
 import type { Settings } from './options.ts'
 import type { RaftServer } from './state.ts'

@@ -2,9 +2,9 @@
 // Ousterhout (2014), and "dissertation" Ongaro (2014). With lease reads, each message from a leader
 // makes its recipient grant it a lease: a period in which it votes for nobody else.
 
-import { without } from '../../problems/node-lists.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
+import { without } from '../problems/node-lists.ts'
 import { advanceCommitIndex } from './commitment.ts'
 import type { Ctx } from './context.ts'
 import {

@@ -1,10 +1,10 @@
 // Raft's log entries and messages. Sections and figures cite Ongaro & Ousterhout (2014), and
 // "dissertation" Ongaro (2014).
 
-import type { LogRequest, LogResponse } from '../../problems/replicated-log.ts'
-import type { LoggedCommand } from '../../problems/sessions.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { MessagesByType, NodeId } from '../../simulator/node/context.ts'
+import type { LogRequest, LogResponse } from '../problems/replicated-log.ts'
+import type { LoggedCommand } from '../problems/sessions.ts'
 import type { Configuration } from './membership/configuration.ts'
 
 /** A log entry. */

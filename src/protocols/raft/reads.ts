@@ -1,8 +1,8 @@
 // Linearizable Raft reads that bypass the log: by read index, or under a lease (Ongaro's
 // dissertation, 2014, §6.4).
 
-import { evaluateQuery } from '../../problems/sessions.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
+import { evaluateQuery } from '../problems/sessions.ts'
 import { type Ctx, readClock } from './context.ts'
 import { getCurrentConfiguration } from './log.ts'
 import { majoritySatisfies } from './membership/configuration.ts'

@@ -1,9 +1,9 @@
 // A Raft leader's handling of client and administrator requests. Sections cite Ongaro & Ousterhout
 // (2014), and "dissertation" Ongaro (2014).
 
-import type { WriteRequest } from '../../problems/replicated-log.ts'
 import type { Caller, NodeId } from '../../simulator/node/context.ts'
 import type { SameKindCheck } from '../../simulator/node/parts/part-context.ts'
+import type { WriteRequest } from '../problems/replicated-log.ts'
 import { advanceCommitIndex } from './commitment.ts'
 import { type Ctx, type Handlers, readClock } from './context.ts'
 import { getCurrentConfiguration, lastIndex } from './log.ts'

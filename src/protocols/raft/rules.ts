@@ -1,7 +1,7 @@
-import { computeSafeLeaseDuration } from '../../problems/leases.ts'
-import { applyOnce } from '../../problems/sessions.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
+import { computeSafeLeaseDuration } from '../problems/leases.ts'
+import { applyOnce } from '../problems/sessions.ts'
 import { getCurrentConfiguration, lastIndex, termAt } from './log.ts'
 import {
   type Configuration,

@@ -1,6 +1,6 @@
-import type { Replica } from '../../problems/sessions.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Caller, NodeId } from '../../simulator/node/context.ts'
+import type { Replica } from '../problems/sessions.ts'
 import type { ChangeId, Configuration } from './membership/configuration.ts'
 import type { Entry } from './messages.ts'
 

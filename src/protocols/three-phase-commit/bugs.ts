@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutant } from '../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutant } from '../problems/planted-bug.ts'
 import { rules, type ThreePhaseCommitRules } from './rules.ts'
 
 /** The names of the planted bugs of three-phase commit. */

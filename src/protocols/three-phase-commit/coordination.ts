@@ -1,11 +1,11 @@
 // The coordinator's side of three-phase commit. A transaction's `round` is what its coordinator
 // `awaits`, and `missing` lists the sites that have not responded.
 
-import type { TransactionId } from '../../problems/atomic-commit.ts'
-import { without } from '../../problems/node-lists.ts'
-import { canPromise } from '../../problems/transactional-resource.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Caller, NodeId } from '../../simulator/node/context.ts'
+import type { TransactionId } from '../problems/atomic-commit.ts'
+import { without } from '../problems/node-lists.ts'
+import { canPromise } from '../problems/transactional-resource.ts'
 import { selectRules } from './bugs.ts'
 import { becomeCommittable, decide, prepare, readWork, sendToSites, voteNo } from './decision.ts'
 import {

@@ -1,10 +1,10 @@
 // A site's votes, decisions and broadcasts in three-phase commit.
 
-import type { CommitStep, Decision, TransactionId } from '../../problems/atomic-commit.ts'
-import { without } from '../../problems/node-lists.ts'
-import { getResource } from '../../problems/transactional-resource.ts'
 import { setField } from '../../simulator/data/kind.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
+import type { CommitStep, Decision, TransactionId } from '../problems/atomic-commit.ts'
+import { without } from '../problems/node-lists.ts'
+import { getResource } from '../problems/transactional-resource.ts'
 import type { ThreePhaseCommitMessage } from './messages.ts'
 import { type Ctx, getActiveTransaction, isOpen, listSites, type Site } from './site.ts'
 

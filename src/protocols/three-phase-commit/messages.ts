@@ -1,5 +1,5 @@
-import type { CommitRequest, CommitResponse, TransactionId } from '../../problems/atomic-commit.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
+import type { CommitRequest, CommitResponse, TransactionId } from '../problems/atomic-commit.ts'
 
 /**
  * The messages of three-phase commit (Bernstein, Hadzilacos & Goodman 1987, §7.5). `work` is the

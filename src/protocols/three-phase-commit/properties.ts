@@ -1,17 +1,20 @@
-import type { TransactionId } from '../../problems/atomic-commit.ts'
-import { atomicCommitProperties } from '../../problems/atomic-commit-properties.ts'
-import { requestsBeginOnce } from '../../problems/commit-requests.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import { always } from '../../simulator/properties/always.ts'
+import {
+  ChangeCursor,
+  createKeyFilter,
+} from '../../simulator/properties/changes/change-tracking.ts'
+import { createKindProperty, type Property } from '../../simulator/properties/property.ts'
+import { shippedList } from '../../simulator/properties/shipped-list.ts'
+import type { TransactionId } from '../problems/atomic-commit.ts'
+import { atomicCommitProperties } from '../problems/atomic-commit-properties.ts'
+import { requestsBeginOnce } from '../problems/commit-requests.ts'
 import {
   onlyUndecidedHoldLocks,
   votesAreBinding,
   withTransactionChangeTracking,
-} from '../../problems/commit-votes.ts'
-import { difference } from '../../problems/node-lists.ts'
-import { always } from '../../simulator/checkers/always.ts'
-import { ChangeCursor, createKeyFilter } from '../../simulator/checkers/changes/change-tracking.ts'
-import { createKindProperty, type Property } from '../../simulator/checkers/property.ts'
-import { shippedList } from '../../simulator/checkers/shipped-list.ts'
-import type { NodeId } from '../../simulator/node/context.ts'
+} from '../problems/commit-votes.ts'
+import { difference } from '../problems/node-lists.ts'
 import { getActiveTransaction, isOpen, listSites } from './site.ts'
 import { siteProcess, threePhaseCommit } from './three-phase-commit.ts'
 

@@ -1,8 +1,8 @@
 // Crash recovery of a three-phase commit site. A transaction's `recovered` holds the reports of the
 // sites that have restarted.
 
-import type { TransactionId } from '../../problems/atomic-commit.ts'
-import { without } from '../../problems/node-lists.ts'
+import type { TransactionId } from '../problems/atomic-commit.ts'
+import { without } from '../problems/node-lists.ts'
 import { selectRules } from './bugs.ts'
 import { applyDecision, decide, prepare } from './decision.ts'
 import type { SiteReport } from './messages.ts'

@@ -1,6 +1,6 @@
-import type { Decision } from '../../problems/atomic-commit.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
+import type { Decision } from '../problems/atomic-commit.ts'
 import type { SiteReport, UndecidedStatus } from './messages.ts'
 
 /** The rules of three-phase commit that planted bugs override. */

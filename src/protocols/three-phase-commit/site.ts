@@ -1,8 +1,8 @@
-import type { CommitStep, Decision, TransactionId } from '../../problems/atomic-commit.ts'
-import { without } from '../../problems/node-lists.ts'
-import type { TransactionalResource } from '../../problems/transactional-resource.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../simulator/node/context.ts'
+import type { CommitStep, Decision, TransactionId } from '../problems/atomic-commit.ts'
+import { without } from '../problems/node-lists.ts'
+import type { TransactionalResource } from '../problems/transactional-resource.ts'
 import type { ThreePhaseCommitBug } from './bugs.ts'
 import type { SiteReport, ThreePhaseCommitMessage, UndecidedStatus } from './messages.ts'
 

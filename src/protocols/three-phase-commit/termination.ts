@@ -4,11 +4,11 @@
 // transaction's `round` is what the site `awaits` as its coordinator, or `null` if it is not one.
 // The `answers` timer limits that wait.
 
-import type { TransactionId } from '../../problems/atomic-commit.ts'
-import { without } from '../../problems/node-lists.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import type { NodeParts } from '../../simulator/node/definition-fields.ts'
+import type { TransactionId } from '../problems/atomic-commit.ts'
+import { without } from '../problems/node-lists.ts'
 import { selectRules } from './bugs.ts'
 import { getResponseTimeout, startPreCommit } from './coordination.ts'
 import { decide, replyIfDecided, sendToSites } from './decision.ts'

@@ -1,12 +1,12 @@
 // The node definition of a three-phase commit site.
 
-import { commitProcess, type TransactionId } from '../../problems/atomic-commit.ts'
-import { canPromise, checkResource, getResource } from '../../problems/transactional-resource.ts'
 import { fromKeys } from '../../simulator/data/collections.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
+import { commitProcess, type TransactionId } from '../problems/atomic-commit.ts'
+import { canPromise, checkResource, getResource } from '../problems/transactional-resource.ts'
 import { selectRules, threePhaseCommitBugs } from './bugs.ts'
 import { beginTransaction, countAck, countVote } from './coordination.ts'
 import {

@@ -1,9 +1,9 @@
-import { always } from '../../simulator/checkers/always.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
+import { always } from '../../simulator/properties/always.ts'
 
 /**
  * The messages of two-phase commit as Gray & Lamport specify it ("Consensus on Transaction Commit",

@@ -1,5 +1,5 @@
-import { createRuleSelector, type PlantedBug } from '../../problems/planted-bug.ts'
 import * as is from '../../simulator/options/checks.ts'
+import { createRuleSelector, type PlantedBug } from '../problems/planted-bug.ts'
 import { write } from './log.ts'
 import { rules, type TwoPhaseCommitRules } from './rules.ts'
 

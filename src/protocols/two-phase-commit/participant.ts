@@ -1,22 +1,22 @@
-import {
-  type CommitStep,
-  commitProcess,
-  type Decision,
-  type TransactionId,
-} from '../../problems/atomic-commit.ts'
-import { without } from '../../problems/node-lists.ts'
-import {
-  canPromise,
-  checkResource,
-  getResource,
-  type TransactionalResource,
-} from '../../problems/transactional-resource.ts'
 import { setField } from '../../simulator/data/kind.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../simulator/node/context.ts'
 import { defineNode } from '../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../simulator/node/parsed-options.ts'
 import * as is from '../../simulator/options/checks.ts'
+import {
+  type CommitStep,
+  commitProcess,
+  type Decision,
+  type TransactionId,
+} from '../problems/atomic-commit.ts'
+import { without } from '../problems/node-lists.ts'
+import {
+  canPromise,
+  checkResource,
+  getResource,
+  type TransactionalResource,
+} from '../problems/transactional-resource.ts'
 import { checkBug, selectRules, type TwoPhaseCommitBug } from './bugs.ts'
 import { type DtLog, force, write } from './log.ts'
 import type { TwoPhaseCommitMessage } from './messages.ts'

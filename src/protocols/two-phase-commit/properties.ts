@@ -1,15 +1,15 @@
-import type { TransactionId } from '../../problems/atomic-commit.ts'
-import { atomicCommitProperties } from '../../problems/atomic-commit-properties.ts'
-import { requestsBeginOnce } from '../../problems/commit-requests.ts'
-import { onlyUndecidedHoldLocks, votesAreBinding } from '../../problems/commit-votes.ts'
-import { eventually } from '../../simulator/checkers/eventually.ts'
+import type { NodeId } from '../../simulator/node/context.ts'
+import { eventually } from '../../simulator/properties/eventually.ts'
 import {
   createMemoryProperty,
   filterByKind,
   type NodeView,
   type Property,
-} from '../../simulator/checkers/property.ts'
-import type { NodeId } from '../../simulator/node/context.ts'
+} from '../../simulator/properties/property.ts'
+import type { TransactionId } from '../problems/atomic-commit.ts'
+import { atomicCommitProperties } from '../problems/atomic-commit-properties.ts'
+import { requestsBeginOnce } from '../problems/commit-requests.ts'
+import { onlyUndecidedHoldLocks, votesAreBinding } from '../problems/commit-votes.ts'
 import { type Coordinator, coordinator, coordinatorProcess } from './coordinator.ts'
 import { type Participant, participant, participantProcess } from './participant.ts'
 

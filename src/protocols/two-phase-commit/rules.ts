@@ -1,5 +1,5 @@
-import type { CommitStep, TransactionId } from '../../problems/atomic-commit.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
+import type { CommitStep, TransactionId } from '../problems/atomic-commit.ts'
 import { type DtLog, force } from './log.ts'
 
 /**

@@ -26,7 +26,7 @@ import {
   searchCluster,
   searchUsers,
 } from '../../../src/entries/search.ts'
-import type { SystemCluster } from '../../../src/problems/system-cluster.ts'
+import type { SystemCluster } from '../../../src/protocols/problems/system-cluster.ts'
 
 const search = searchCluster(
   { documents: sampleDocuments(20), replicas: 1 },

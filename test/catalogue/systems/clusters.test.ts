@@ -26,7 +26,7 @@ import { redlock, redlockCluster } from '../../../src/entries/redlock.ts'
 import { sampleDocuments, searchClient, searchCluster } from '../../../src/entries/search.ts'
 import { sparkCluster } from '../../../src/entries/spark.ts'
 import { zookeeperClient, zookeeperCluster } from '../../../src/entries/zookeeper.ts'
-import type { SystemCluster } from '../../../src/problems/system-cluster.ts'
+import type { SystemCluster } from '../../../src/protocols/problems/system-cluster.ts'
 import type { AnyMessage } from '../../../src/simulator/node/context.ts'
 import type { NodeFactory } from '../../../src/simulator/node/definition.ts'
 

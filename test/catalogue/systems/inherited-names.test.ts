@@ -34,7 +34,7 @@ import {
 import { nodeManager, noJobStarves, resourceManager } from '../../../src/entries/scheduling.ts'
 import { searchCluster } from '../../../src/entries/search.ts'
 import { zookeeperClient, zookeeperCluster, zookeeperLock } from '../../../src/entries/zookeeper.ts'
-import type { SystemCluster } from '../../../src/problems/system-cluster.ts'
+import type { SystemCluster } from '../../../src/protocols/problems/system-cluster.ts'
 import { runUsers } from './scripted-user.ts'
 
 type Message = { readonly type: string; readonly [field: string]: unknown }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { type Scenario, simulate } from '../../../src/engine.ts'
-import type { PlantedBug } from '../../../src/problems/planted-bug.ts'
+import type { PlantedBug } from '../../../src/protocols/problems/planted-bug.ts'
 import { cases } from '../../cases.ts'
 import { correctTwin } from '../../scenarios/correct-twin.ts'
 

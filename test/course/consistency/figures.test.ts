@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { behind } from '../../../course/consistency/figures.ts'
 import { delay, fire } from '../../../course/figure-script.ts'
-import { figure } from '../../../src/learn/chapters/figure.ts'
-import type { PlayableFigure } from '../../../src/learn/chapters/playable-figure.ts'
+import { figure } from '../../../src/front-ends/learn/chapters/figure.ts'
+import type { PlayableFigure } from '../../../src/front-ends/learn/chapters/playable-figure.ts'
 import { ms } from '../../../src/lightcone.ts'
 
 it("keeps the store sequential when one of Ann's updates overtakes another", () => {

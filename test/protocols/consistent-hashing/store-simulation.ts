@@ -16,9 +16,9 @@ import {
   type TimedMembershipChange,
   type View,
 } from '../../../src/lightcone.ts'
-import type { Cell } from '../../../src/problems/key-value.ts'
 import type { MembershipService } from '../../../src/protocols/consistent-hashing/membership-service.ts'
 import type { StoreMessage } from '../../../src/protocols/consistent-hashing/store-messages.ts'
+import type { Cell } from '../../../src/protocols/problems/key-value.ts'
 import { wipe } from '../../../src/simulator/faults/fault.ts'
 import type { Micros } from '../../../src/simulator/kernel/time.ts'
 import { defineProgram } from '../../../src/simulator/node/define-node.ts'

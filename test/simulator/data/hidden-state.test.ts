@@ -11,7 +11,7 @@ import {
   verify,
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import { Rewinder } from '../../../src/explore/recording/rewinder.ts'
+import { Rewinder } from '../../../src/failures/recording/rewinder.ts'
 import { equal } from '../../../src/simulator/data/equal.ts'
 import { snapshot } from '../../../src/simulator/data/snapshot.ts'
 

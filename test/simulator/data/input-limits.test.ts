@@ -1,10 +1,10 @@
 import { readFileSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { parseToken } from '../../../src/corpus/token.ts'
-import { decodeLink } from '../../../src/explore/recording/playground-link.ts'
-import { base64url } from '../../../src/explore/replay/base64url.ts'
-import { parseFailure } from '../../../src/explore/replay/failure-record.ts'
+import { decodeLink } from '../../../src/failures/recording/playground-link.ts'
+import { base64url } from '../../../src/failures/replay/base64url.ts'
+import { parseFailure } from '../../../src/failures/replay/failure-record.ts'
+import { parseToken } from '../../../src/platform/corpus/token.ts'
 import {
   HistoryReader,
   readHistory,
@@ -12,7 +12,7 @@ import {
 import { checkStoredDepth, inputLimits } from '../../../src/simulator/data/input-limits.ts'
 import { UsageError } from '../../../src/simulator/kernel/errors.ts'
 import { hashText } from '../../../src/simulator/kernel/text-hash.ts'
-import { BuiltCommand } from '../../cli/built-command.ts'
+import { BuiltCommand } from '../../front-ends/cli/built-command.ts'
 
 const nest = (depth: number) => '['.repeat(depth) + ']'.repeat(depth)
 const tooDeep = 'at most 10,000 levels deep'

@@ -23,14 +23,14 @@ import {
   transactionClient,
   wipe,
 } from '../../../src/lightcone.ts'
-import { bank } from '../../../src/problems/machines/bank.ts'
-import { counterStore } from '../../../src/problems/machines/counter-store.ts'
-import { keyValueStore } from '../../../src/problems/machines/key-value-store.ts'
-import { listAppendStore } from '../../../src/problems/machines/list-append-store.ts'
-import { lockTable } from '../../../src/problems/machines/lock-table.ts'
-import { queueStore } from '../../../src/problems/machines/queue-store.ts'
-import { registerStore } from '../../../src/problems/machines/register-store.ts'
-import { setStore } from '../../../src/problems/machines/set-store.ts'
+import { bank } from '../../../src/protocols/problems/machines/bank.ts'
+import { counterStore } from '../../../src/protocols/problems/machines/counter-store.ts'
+import { keyValueStore } from '../../../src/protocols/problems/machines/key-value-store.ts'
+import { listAppendStore } from '../../../src/protocols/problems/machines/list-append-store.ts'
+import { lockTable } from '../../../src/protocols/problems/machines/lock-table.ts'
+import { queueStore } from '../../../src/protocols/problems/machines/queue-store.ts'
+import { registerStore } from '../../../src/protocols/problems/machines/register-store.ts'
+import { setStore } from '../../../src/protocols/problems/machines/set-store.ts'
 import { multiRegister } from '../../../src/simulator/checkers/models/multi-register.ts'
 import { clone } from '../../../src/simulator/data/clone.ts'
 import { equal } from '../../../src/simulator/data/equal.ts'
@@ -39,13 +39,13 @@ import { formatValue } from '../../../src/simulator/data/format.ts'
 import { isTemporal } from '../../../src/simulator/data/kind.ts'
 import { serialize } from '../../../src/simulator/data/serialize.ts'
 import { ValueHash } from '../../../src/simulator/data/value-hash.ts'
-import { runOnce } from '../../inline/run-once.ts'
 import {
   cell,
   createStoreSimulation,
   getResponses,
   getStore,
 } from '../../protocols/consistent-hashing/store-simulation.ts'
+import { runOnce } from '../../real-code/inline/run-once.ts'
 
 const three = ['n1', 'n2', 'n3']
 

@@ -1,9 +1,9 @@
 import { type Sim, simulated } from 'lightcone/inline'
 import { expect, it } from 'vitest'
-import { readFailure } from '../../../src/corpus/corpus.ts'
+import { readFailure } from '../../../src/platform/corpus/corpus.ts'
 import { ValueHash } from '../../../src/simulator/data/value-hash.ts'
-import { catchFailure } from '../../inline/run-once.ts'
-import { emptyFolder } from '../../programs/inline-programs.ts'
+import { catchFailure } from '../../real-code/inline/run-once.ts'
+import { emptyFolder } from '../../real-code/programs/inline-programs.ts'
 import { createBytes, createChain, createDiamonds, createPeers, listBinaries } from './graphs.ts'
 
 const hash = (value: unknown, isExact = true) => new ValueHash(isExact).hash({ value })

@@ -17,15 +17,15 @@ import {
 import { runtimeFault } from 'lightcone/host'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { describe, expect, test } from 'vitest'
-import { replaySaved } from '../../../src/corpus/replay-saved.ts'
-import { expandToken } from '../../../src/corpus/token-original.ts'
-import type { FailureRecord } from '../../../src/explore/replay/failure-record.ts'
+import type { FailureRecord } from '../../../src/failures/replay/failure-record.ts'
+import { replaySaved } from '../../../src/platform/corpus/replay-saved.ts'
+import { expandToken } from '../../../src/platform/corpus/token-original.ts'
 import { describeFault } from '../../../src/simulator/faults/describe.ts'
 import { faultLabel } from '../../../src/simulator/faults/label.ts'
 import { parseFault, parseTimedFault } from '../../../src/simulator/faults/parse.ts'
 import type { FaultSource } from '../../../src/simulator/simulation/scenario/scenario.ts'
-import { catchFailure, runOnce } from '../../inline/run-once.ts'
-import { inlineProgram } from '../../programs/inline-programs.ts'
+import { catchFailure, runOnce } from '../../real-code/inline/run-once.ts'
+import { inlineProgram } from '../../real-code/programs/inline-programs.ts'
 
 const current = runtimeFault('app', 'early-timers')
 const stored = (fault: string) => ({ type: 'runtime', node: 'app', fault }) as Fault

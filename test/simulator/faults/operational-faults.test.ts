@@ -19,10 +19,10 @@ import {
 } from 'lightcone'
 import type { Sim } from 'lightcone/inline'
 import { describe, expect, it } from 'vitest'
-import { listFaultVariants } from '../../../src/explore/shrink/simplifications.ts'
+import { listFaultVariants } from '../../../src/failures/plans/simplifications.ts'
 import { validateFault } from '../../../src/simulator/faults/validate.ts'
-import { catchFailure, runOnce } from '../../inline/run-once.ts'
-import { inlineProgram, runAndGetOutput } from '../../programs/inline-programs.ts'
+import { catchFailure, runOnce } from '../../real-code/inline/run-once.ts'
+import { inlineProgram, runAndGetOutput } from '../../real-code/programs/inline-programs.ts'
 
 const realistic = { network: { connections: { realistic: true } }, until: minutes(60) }
 

@@ -13,7 +13,7 @@ import {
 } from '../../../src/engine.ts'
 import { runtimeFault } from '../../../src/entries/host.ts'
 import { listUnavoidableFaults } from '../../../src/simulator/faults/program-faults.ts'
-import { inlineProgram, runAndGetOutput } from '../../programs/inline-programs.ts'
+import { inlineProgram, runAndGetOutput } from '../../real-code/programs/inline-programs.ts'
 
 /** Returns the distinct outputs of `read` after `write` and a crash, over 40 seeds. */
 function listCrashOutcomes(write: string, read: string, faults: readonly Fault<'n1'>[]): string[] {

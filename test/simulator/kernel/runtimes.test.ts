@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { expect, test } from 'vitest'
-import { builtPackage } from '../../cli/built-package.ts'
+import { builtPackage } from '../../front-ends/cli/built-package.ts'
 
 const breakOutput = "process.stdout.write = () => { throw new TypeError('not implemented') }"
 
@@ -9,7 +9,7 @@ test.for([
   ['Bun', '', 'dist/cli/main.js replay raft/leader-crashes --seed 1'],
   ['Bun', '', 'dist/entries/inline.js'],
   ['Deno', '', 'dist/entries/inline.js'],
-  ['Deno', '', 'dist/inline/hermetic.js'],
+  ['Deno', '', 'dist/front-ends/simulated/hermetic.js'],
   ['Deno', breakOutput, 'dist/cli/main.js --version'],
 ])('a failure under %s names it (%#)', { tags: 'slow' }, ([runtime, setup, line]) => {
   const preload = `--import=data:text/javascript,process.versions.${runtime.toLowerCase()} = '1'; ${setup}`
@@ -22,7 +22,7 @@ test.for([
 test.for([
   ['dist/cli/main.js run raft/leader-crashes', 64],
   ['dist/entries/inline.js', 1],
-  ['dist/inline/hermetic.js', 1],
+  ['dist/front-ends/simulated/hermetic.js', 1],
 ] as const)('%s refuses an old Node.js', { tags: 'slow' }, ([line, exitCode]) => {
   const preload = `--import=data:text/javascript,Object.defineProperty(process.versions, 'node', { value: '25.9.0' })`
   const options = { cwd: builtPackage(), encoding: 'utf8' } as const

@@ -49,7 +49,9 @@ it.each([
 })
 
 it("frames in every folder of lightcone are not the user's", () => {
-  const path = fileURLToPath(new URL('../../../src/inline/simulated.ts', import.meta.url))
+  const path = fileURLToPath(
+    new URL('../../../src/front-ends/simulated/simulated.ts', import.meta.url),
+  )
   expect(findUserFrames(`Error\n    at simulated (${path}:3:4)`)).toEqual([])
 })
 

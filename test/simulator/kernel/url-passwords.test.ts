@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { simulated } from 'lightcone/inline'
 import { expect, it } from 'vitest'
-import { readFailure, saveFailure } from '../../../src/corpus/corpus.ts'
+import { readFailure, saveFailure } from '../../../src/platform/corpus/corpus.ts'
 import { describeErrorOrigin } from '../../../src/simulator/kernel/error-origin.ts'
 import { removeUrlPasswords } from '../../../src/simulator/kernel/url-passwords.ts'
-import { catchFailure } from '../../inline/run-once.ts'
-import { emptyFolder } from '../../programs/inline-programs.ts'
+import { catchFailure } from '../../real-code/inline/run-once.ts'
+import { emptyFolder } from '../../real-code/programs/inline-programs.ts'
 
 it.each([
   ['redis://:hunter@cache', 'redis://:***@cache'],

@@ -7,11 +7,11 @@ import {
   scriptedScenario,
 } from 'lightcone'
 import { describe, expect, expectTypeOf, it } from 'vitest'
-import { always } from '../../../src/simulator/checkers/always.ts'
 import { at, crash } from '../../../src/simulator/faults/fault.ts'
 import { seconds } from '../../../src/simulator/kernel/time.ts'
 import { cluster, defineNode } from '../../../src/simulator/node/define-node.ts'
 import type { NodeSpec } from '../../../src/simulator/node/definition.ts'
+import { always } from '../../../src/simulator/properties/always.ts'
 import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
 
 type Message = { type: 'vote'; yes: boolean } | { type: 'ask' }

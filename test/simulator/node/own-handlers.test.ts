@@ -12,9 +12,9 @@ import {
 } from 'lightcone'
 import { raft } from 'lightcone/raft'
 import { expect, it } from 'vitest'
-import { mergeBatches } from '../../../src/explore/batch.ts'
-import { listBatchDiagnostics } from '../../../src/explore/batch-diagnostics.ts'
-import { Campaign, runCampaign } from '../../../src/explore/campaign.ts'
+import { mergeBatches } from '../../../src/search/campaign/batch.ts'
+import { listBatchDiagnostics } from '../../../src/search/campaign/batch-diagnostics.ts'
+import { Campaign, runCampaign } from '../../../src/search/campaign/campaign.ts'
 
 const initial = () => ({})
 const create = (nodes, parts = {}) =>

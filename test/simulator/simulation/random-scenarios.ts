@@ -1,6 +1,4 @@
 import * as fc from 'fast-check'
-import { alwaysStep } from '../../../src/simulator/checkers/always-step.ts'
-import { sometimes } from '../../../src/simulator/checkers/sometimes.ts'
 import type { Fault } from '../../../src/simulator/faults/fault.ts'
 import { chaos } from '../../../src/simulator/faults/generators/chaos.ts'
 import { ms } from '../../../src/simulator/kernel/time.ts'
@@ -12,6 +10,8 @@ import type {
   ProgramContext,
 } from '../../../src/simulator/node/context.ts'
 import { defineNode, defineProgram } from '../../../src/simulator/node/define-node.ts'
+import { alwaysStep } from '../../../src/simulator/properties/always-step.ts'
+import { sometimes } from '../../../src/simulator/properties/sometimes.ts'
 import { noCrash } from '../../../src/simulator/simulation/properties/property-checker.ts'
 import { scenario } from '../../../src/simulator/simulation/scenario/define-scenario.ts'
 import type { Scenario } from '../../../src/simulator/simulation/scenario/scenario.ts'

@@ -1,13 +1,13 @@
 import { defineNode, Simulation, scenario, seconds, simulate } from 'lightcone'
 import { expect, test } from 'vitest'
-import { listBatchDiagnostics } from '../../../src/explore/batch-diagnostics.ts'
-import { Campaign } from '../../../src/explore/campaign.ts'
+import { listBatchDiagnostics } from '../../../src/search/campaign/batch-diagnostics.ts'
+import { Campaign } from '../../../src/search/campaign/campaign.ts'
 import { applyLevels } from '../../../src/simulator/kernel/diagnostics.ts'
 import type { NodeInstance } from '../../../src/simulator/node/instance/node-instance.ts'
 import type { SimulatedEnvironment } from '../../../src/simulator/simulation/loop/simulated-environment.ts'
 import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 
-/** Reports a full heap unless loops slow down. `test/exhaustive` fills a real one. */
+/** Reports a full heap unless loops slow down. `test/product/exhaustive` fills a real one. */
 const poller = defineNode('poller', {
   initial: () => ({}),
   boot(_, ctx) {

@@ -11,8 +11,8 @@ import {
   simulate,
 } from '../../../src/engine.ts'
 import { simulated } from '../../../src/entries/inline.ts'
-import { SystematicSearch } from '../../../src/explore/systematic/systematic-search.ts'
-import { inlineProgram, runAndGetOutput } from '../../programs/inline-programs.ts'
+import { SystematicSearch } from '../../../src/search/systematic/systematic-search.ts'
+import { inlineProgram, runAndGetOutput } from '../../real-code/programs/inline-programs.ts'
 
 const tearWith = (stop: string, point = 'in the middle of') =>
   `${stop} app for 1 ms, ${point} \`disk write a\` #1 on app`

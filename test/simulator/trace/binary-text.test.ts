@@ -5,9 +5,9 @@ import { describe, expect, it } from 'vitest'
 import { abbreviateWithRawKeys } from '../../../src/simulator/trace/abbreviate.ts'
 import { describeBytes, quoteBinary } from '../../../src/simulator/trace/binary-text.ts'
 import { formatTcpData } from '../../../src/simulator/trace/packet-text.ts'
-import { summarizeTest } from '../../explore/explain/inline-summary.ts'
-import { unwrap } from '../../explore/explain/unwrap.ts'
-import { inlineProgram } from '../../programs/inline-programs.ts'
+import { summarizeTest } from '../../failures/explain/inline-summary.ts'
+import { unwrap } from '../../failures/explain/unwrap.ts'
+import { inlineProgram } from '../../real-code/programs/inline-programs.ts'
 
 /** Bytes from 0x80 on, none of which is text. */
 const createBytes = (length: number) =>

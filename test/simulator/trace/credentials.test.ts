@@ -1,8 +1,8 @@
 import { ms, wipe } from 'lightcone'
 import { expect, it } from 'vitest'
 import { hideCredentials } from '../../../src/simulator/trace/credentials.ts'
-import { summarizeTest } from '../../explore/explain/inline-summary.ts'
-import { catchFailure, runOnce } from '../../inline/run-once.ts'
+import { summarizeTest } from '../../failures/explain/inline-summary.ts'
+import { catchFailure, runOnce } from '../../real-code/inline/run-once.ts'
 
 const password = 'hunter'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { nameRealMessage } from '../../../src/conformance/message-names.ts'
+import { nameRealMessage } from '../../../src/protocols/conformance/message-names.ts'
 import { createDataPacket, withTcpData } from '../../../src/simulator/node/packet.ts'
 import { isControlPacket } from '../../../src/simulator/trace/http2-text.ts'
 import { formatMessageOrData } from '../../../src/simulator/trace/message-text.ts'

@@ -1,7 +1,7 @@
 import { ms } from 'lightcone'
 import type { Sim } from 'lightcone/inline'
 import { describe, expect, it } from 'vitest'
-import { catchFailure, runOnce } from '../../inline/run-once.ts'
+import { catchFailure, runOnce } from '../../real-code/inline/run-once.ts'
 import { createChain, createDiamonds, createPeers } from '../data/graphs.ts'
 
 class Cell {

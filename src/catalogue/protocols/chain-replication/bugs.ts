@@ -1,7 +1,7 @@
 // Deliberate bugs that the properties must detect. A copy is a transfer of the full state from the
 // predecessor. An update is clean once it is known to be committed.
 
-import { createRuleSelector, type Mutants } from '../../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../../protocols/problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /** Planted bugs of chain replication, keyed by the `bug` option of `chainServer`. */

@@ -5,8 +5,8 @@
 // configuration lists it. A successor that lacks updates replies `incomplete`, and is sent a `copy`
 // of the full state. Sections cite van Renesse & Schneider (2004).
 
-import { keyValueStore } from '../../../problems/machines/key-value-store.ts'
-import { newReplica } from '../../../problems/sessions.ts'
+import { keyValueStore } from '../../../protocols/problems/machines/key-value-store.ts'
+import { newReplica } from '../../../protocols/problems/sessions.ts'
 import { clone } from '../../../simulator/data/clone.ts'
 import { selectRules } from './bugs.ts'
 import type { Configuration } from './messages.ts'

@@ -1,29 +1,29 @@
 // The properties of chain replication (van Renesse & Schneider 2004). An observer returns `null`
 // when it has nothing to check.
 
-import { difference, indexById } from '../../../problems/node-lists.ts'
-import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
+import { difference, indexById } from '../../../protocols/problems/node-lists.ts'
+import { fingerprint } from '../../../simulator/data/fingerprint.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
+import { hmac } from '../../../simulator/node/hmac.ts'
+import { alwaysWithMemory } from '../../../simulator/properties/always-with-memory.ts'
 import {
   capture,
   equalsCapture,
   isIncremental,
   restoreCapture,
-} from '../../../simulator/checkers/changes/captured-state.ts'
+} from '../../../simulator/properties/changes/captured-state.ts'
 import {
   isTracked,
   withChangeTracking,
-} from '../../../simulator/checkers/changes/change-tracking.ts'
-import { type EventuallyOptions, eventually } from '../../../simulator/checkers/eventually.ts'
-import { withHealthCheck } from '../../../simulator/checkers/healthy-nodes.ts'
+} from '../../../simulator/properties/changes/change-tracking.ts'
+import { type EventuallyOptions, eventually } from '../../../simulator/properties/eventually.ts'
+import { withHealthCheck } from '../../../simulator/properties/healthy-nodes.ts'
 import {
   type CheckResult,
   createKindProperty,
   type Property,
-} from '../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
-import { fingerprint } from '../../../simulator/data/fingerprint.ts'
-import type { NodeId } from '../../../simulator/node/context.ts'
-import { hmac } from '../../../simulator/node/hmac.ts'
+} from '../../../simulator/properties/property.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
 import { chainMaster } from './master.ts'
 import { chainServer } from './server.ts'
 import { type ChainServer, isTail, isUpToDate } from './state.ts'

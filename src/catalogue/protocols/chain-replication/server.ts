@@ -1,8 +1,8 @@
 // The node definition of a chain server. It joins the handlers of links.ts and updates.ts.
 
-import { keyValueStore } from '../../../problems/machines/key-value-store.ts'
-import { newReplica } from '../../../problems/sessions.ts'
-import { checkStateMachine } from '../../../problems/state-machine.ts'
+import { keyValueStore } from '../../../protocols/problems/machines/key-value-store.ts'
+import { newReplica } from '../../../protocols/problems/sessions.ts'
+import { checkStateMachine } from '../../../protocols/problems/state-machine.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { getMonotonicOrigin } from '../../../simulator/node/instance/clock.ts'
 import { withOptionChecks } from '../../../simulator/node/parsed-options.ts'

@@ -1,4 +1,4 @@
-import { logService } from '../../../problems/sessions.ts'
+import { logService } from '../../../protocols/problems/sessions.ts'
 import type { Service } from '../../../simulator/node/service.ts'
 
 /** The servers and their master are one service. */

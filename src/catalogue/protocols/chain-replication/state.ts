@@ -1,5 +1,5 @@
-import type { Applied, LoggedCommand, Replica } from '../../../problems/sessions.ts'
-import type { StateMachine } from '../../../problems/state-machine.ts'
+import type { Applied, LoggedCommand, Replica } from '../../../protocols/problems/sessions.ts'
+import type { StateMachine } from '../../../protocols/problems/state-machine.ts'
 import { type Micros, ms } from '../../../simulator/kernel/time.ts'
 import type { Connection, Context, NodeId } from '../../../simulator/node/context.ts'
 import type { NodeParts } from '../../../simulator/node/definition-fields.ts'

@@ -2,9 +2,9 @@
 // reads, which any server may answer. `state.sent` lists the updates that the tail has not
 // acknowledged; an object with such an update is *dirty*.
 
-import { getKey, keyValueStore } from '../../../problems/machines/key-value-store.ts'
-import { type LogRequest, toLoggedCommand } from '../../../problems/replicated-log.ts'
-import { applyOnce, evaluateQuery } from '../../../problems/sessions.ts'
+import { getKey, keyValueStore } from '../../../protocols/problems/machines/key-value-store.ts'
+import { type LogRequest, toLoggedCommand } from '../../../protocols/problems/replicated-log.ts'
+import { applyOnce, evaluateQuery } from '../../../protocols/problems/sessions.ts'
 import type { KeyValueInput } from '../../../simulator/checkers/models/key-value.ts'
 import type { Caller } from '../../../simulator/node/context.ts'
 import { selectRules } from './bugs.ts'

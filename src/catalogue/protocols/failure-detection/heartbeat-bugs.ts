@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutants } from '../../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../../protocols/problems/planted-bug.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 
 /** The rules of heartbeats that planted bugs break. */

@@ -1,15 +1,15 @@
 // The properties of failure detectors. A detector's `opinions` hold the status (`standing`) that it
 // assigns to each other member: alive, suspect or faulty.
 
-import { always } from '../../../simulator/checkers/always.ts'
-import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
-import { each } from '../../../simulator/checkers/each.ts'
-import { type EventuallyOptions, eventually } from '../../../simulator/checkers/eventually.ts'
-import { withHealthCheck } from '../../../simulator/checkers/healthy-nodes.ts'
-import type { Property } from '../../../simulator/checkers/property.ts'
 import { sum } from '../../../simulator/data/collections.ts'
 import type { NodeId, NodeKind } from '../../../simulator/node/context.ts'
 import * as is from '../../../simulator/options/checks.ts'
+import { always } from '../../../simulator/properties/always.ts'
+import { alwaysWithMemory } from '../../../simulator/properties/always-with-memory.ts'
+import { each } from '../../../simulator/properties/each.ts'
+import { type EventuallyOptions, eventually } from '../../../simulator/properties/eventually.ts'
+import { withHealthCheck } from '../../../simulator/properties/healthy-nodes.ts'
+import type { Property } from '../../../simulator/properties/property.ts'
 import { type Opinions, standingOf } from './state.ts'
 import { swim } from './swim.ts'
 

@@ -2,7 +2,7 @@
 // their roles. In `Roles`, `reign` is the primary's term, `starts` each member's incarnation
 // number, and `joining` a server that is catching up to become a backup.
 
-import { without } from '../../../problems/node-lists.ts'
+import { without } from '../../../protocols/problems/node-lists.ts'
 import { fromKeys } from '../../../simulator/data/collections.ts'
 import { type Micros, ms } from '../../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../../simulator/node/context.ts'

@@ -1,5 +1,5 @@
-import type { LogRequest, LogResponse } from '../../../problems/replicated-log.ts'
-import type { LoggedCommand, Replica } from '../../../problems/sessions.ts'
+import type { LogRequest, LogResponse } from '../../../protocols/problems/replicated-log.ts'
+import type { LoggedCommand, Replica } from '../../../protocols/problems/sessions.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 

@@ -1,16 +1,16 @@
 // The properties of primary–backup replication.
 
-import { createLeaseInvariant } from '../../../problems/leases.ts'
-import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
-import { type EventuallyOptions, eventually } from '../../../simulator/checkers/eventually.ts'
-import { withHealthCheck } from '../../../simulator/checkers/healthy-nodes.ts'
+import { createLeaseInvariant } from '../../../protocols/problems/leases.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
+import { alwaysWithMemory } from '../../../simulator/properties/always-with-memory.ts'
+import { type EventuallyOptions, eventually } from '../../../simulator/properties/eventually.ts'
+import { withHealthCheck } from '../../../simulator/properties/healthy-nodes.ts'
 import {
   createMemoryProperty,
   filterByKind,
   type Property,
-} from '../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
-import type { NodeId } from '../../../simulator/node/context.ts'
+} from '../../../simulator/properties/property.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
 import { primaryBackupMaster } from './master.ts'
 import { type PrimaryBackupOptions, type PrimaryBackupServer, primaryBackup } from './server.ts'
 

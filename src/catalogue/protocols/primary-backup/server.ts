@@ -2,8 +2,8 @@
 // messages, `reign` is a primary's term, and `starts` a server's incarnation number. A primary's
 // followers are its backups and the server that is `joining` to become one.
 
-import { keyValueStore } from '../../../problems/machines/key-value-store.ts'
-import { type LogRequest, toLoggedCommand } from '../../../problems/replicated-log.ts'
+import { keyValueStore } from '../../../protocols/problems/machines/key-value-store.ts'
+import { type LogRequest, toLoggedCommand } from '../../../protocols/problems/replicated-log.ts'
 import {
   type Applied,
   applyOnce,
@@ -11,8 +11,8 @@ import {
   type LoggedCommand,
   newReplica,
   type Replica,
-} from '../../../problems/sessions.ts'
-import { checkStateMachine, type StateMachine } from '../../../problems/state-machine.ts'
+} from '../../../protocols/problems/sessions.ts'
+import { checkStateMachine, type StateMachine } from '../../../protocols/problems/state-machine.ts'
 import { clone } from '../../../simulator/data/clone.ts'
 import { type Micros, ms } from '../../../simulator/kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../../simulator/node/context.ts'

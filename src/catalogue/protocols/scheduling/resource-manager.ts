@@ -1,5 +1,5 @@
-import { withBug } from '../../../problems/planted-bug.ts'
-import { readUptime } from '../../../problems/uptime.ts'
+import { withBug } from '../../../protocols/problems/planted-bug.ts'
+import { readUptime } from '../../../protocols/problems/uptime.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Context, Delay, NodeId } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'

@@ -1,7 +1,7 @@
 // The life cycle of task sets (groups of parallel tasks) and attempts (executions of one task).
 // Each user's `used` and `waiting` track the resources of its running and its idle tasks.
 
-import { without } from '../../../problems/node-lists.ts'
+import { without } from '../../../protocols/problems/node-lists.ts'
 import { partitionPoint } from '../../../simulator/data/collections.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { enqueue } from './locality.ts'

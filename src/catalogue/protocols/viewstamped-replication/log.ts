@@ -1,8 +1,8 @@
 // The log of a viewstamped replica. `log` holds the operations after `checkpoint.opNumber`, and a
 // `LogSuffix` holds those after op-number `after`.
 
-import { keyValueStore } from '../../../problems/machines/key-value-store.ts'
-import { applyOnce } from '../../../problems/sessions.ts'
+import { keyValueStore } from '../../../protocols/problems/machines/key-value-store.ts'
+import { applyOnce } from '../../../protocols/problems/sessions.ts'
 import { clone } from '../../../simulator/data/clone.ts'
 import type { LogSuffix } from './messages.ts'
 import { serveReads } from './reads.ts'

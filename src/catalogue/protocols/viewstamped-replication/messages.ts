@@ -1,7 +1,7 @@
 // The messages of viewstamped replication. Sections cite Liskov & Cowling (2012).
 
-import type { LogRequest, LogResponse } from '../../../problems/replicated-log.ts'
-import type { LoggedCommand, Replica } from '../../../problems/sessions.ts'
+import type { LogRequest, LogResponse } from '../../../protocols/problems/replicated-log.ts'
+import type { LoggedCommand, Replica } from '../../../protocols/problems/sessions.ts'
 import type { MessagesByType } from '../../../simulator/node/context.ts'
 
 /** The replica state after executing the log up to `opNumber` (§5.1). */

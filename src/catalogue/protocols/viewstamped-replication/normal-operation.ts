@@ -1,6 +1,6 @@
 // The normal operation of viewstamped replication. Sections cite Liskov & Cowling (2012).
 
-import { toLoggedCommand, type WriteRequest } from '../../../problems/replicated-log.ts'
+import { toLoggedCommand, type WriteRequest } from '../../../protocols/problems/replicated-log.ts'
 import { selectRules } from './bugs.ts'
 import { commitUpTo } from './log.ts'
 import type { Messages } from './messages.ts'

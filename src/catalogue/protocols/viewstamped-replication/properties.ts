@@ -4,15 +4,15 @@ import {
   compareAppliedLogs,
   isSameEntry,
   sameLogSameState,
-} from '../../../problems/replicated-log.ts'
-import { alwaysStep } from '../../../simulator/checkers/always-step.ts'
-import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
-import { type EventuallyOptions, eventually } from '../../../simulator/checkers/eventually.ts'
-import { listMissingFollowers } from '../../../simulator/checkers/healthy-nodes.ts'
-import type { Property } from '../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
+} from '../../../protocols/problems/replicated-log.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
+import { alwaysStep } from '../../../simulator/properties/always-step.ts'
+import { alwaysWithMemory } from '../../../simulator/properties/always-with-memory.ts'
+import { type EventuallyOptions, eventually } from '../../../simulator/properties/eventually.ts'
+import { listMissingFollowers } from '../../../simulator/properties/healthy-nodes.ts'
+import type { Property } from '../../../simulator/properties/property.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
 import { getOpNumber, type ViewstampedReplica } from './state.ts'
 import { viewstampedReplication } from './viewstamped-replication.ts'
 

@@ -1,7 +1,7 @@
 // Linearizable reads in viewstamped replication (Liskov & Cowling 2012).
 
-import { keyValueStore } from '../../../problems/machines/key-value-store.ts'
-import { evaluateQuery } from '../../../problems/sessions.ts'
+import { keyValueStore } from '../../../protocols/problems/machines/key-value-store.ts'
+import { evaluateQuery } from '../../../protocols/problems/sessions.ts'
 import type { Messages } from './messages.ts'
 import {
   type Ctx,

@@ -1,7 +1,7 @@
 // The view change protocol of viewstamped replication. Sections cite Liskov & Cowling (2012).
 
-import { addOnce } from '../../../problems/node-lists.ts'
-import { findDueRound } from '../../../problems/quorums/quorum-check.ts'
+import { addOnce } from '../../../protocols/problems/node-lists.ts'
+import { findDueRound } from '../../../protocols/problems/quorums/quorum-check.ts'
 import { selectRules } from './bugs.ts'
 import { commitUpTo, getLogSuffix, getSuffixEnd, replaceLog } from './log.ts'
 import type { LogSuffix } from './messages.ts'

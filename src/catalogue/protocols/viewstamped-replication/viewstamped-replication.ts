@@ -1,9 +1,9 @@
 // The node definition of a viewstamped replica. `unlessStale` drops messages of earlier views, and
 // all messages during recovery.
 
-import { keyValueStore } from '../../../problems/machines/key-value-store.ts'
-import { logService, newReplica } from '../../../problems/sessions.ts'
-import { checkStateMachine } from '../../../problems/state-machine.ts'
+import { keyValueStore } from '../../../protocols/problems/machines/key-value-store.ts'
+import { logService, newReplica } from '../../../protocols/problems/sessions.ts'
+import { checkStateMachine } from '../../../protocols/problems/state-machine.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../../simulator/node/parsed-options.ts'
 import { withService } from '../../../simulator/node/service.ts'

@@ -1,4 +1,4 @@
-import { withBug } from '../../../problems/planted-bug.ts'
+import { withBug } from '../../../protocols/problems/planted-bug.ts'
 import { type Arrivals, checkArrivals, evenly } from '../../../simulator/node/arrivals.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'

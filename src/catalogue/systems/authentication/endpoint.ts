@@ -1,7 +1,11 @@
 // Authenticates messages with a MAC (`seal`), and verifies them with replay protection (`unseal`).
 // The `…WithRules` variants take rules that a planted bug may have replaced.
 
-import { isFresh, newWindow, type ReplayWindow } from '../../../problems/authenticated-messages.ts'
+import {
+  isFresh,
+  newWindow,
+  type ReplayWindow,
+} from '../../../protocols/problems/authenticated-messages.ts'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import { getField, setField } from '../../../simulator/data/kind.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'

@@ -1,11 +1,11 @@
 // Safety properties of nodes that exchange MAC-authenticated messages (`correspondent`).
 
+import { fingerprint } from '../../../simulator/data/fingerprint.ts'
 import {
   type CheckResult,
   createKindProperty,
   type Property,
-} from '../../../simulator/checkers/property.ts'
-import { fingerprint } from '../../../simulator/data/fingerprint.ts'
+} from '../../../simulator/properties/property.ts'
 import { type Correspondent, correspondent } from './correspondent.ts'
 import type { Endpoint, Sealed, SealVerdict } from './endpoint.ts'
 

@@ -1,4 +1,4 @@
-import type { SystemCluster } from '../../../problems/system-cluster.ts'
+import type { SystemCluster } from '../../../protocols/problems/system-cluster.ts'
 import { clone } from '../../../simulator/data/clone.ts'
 import { fromKeys } from '../../../simulator/data/collections.ts'
 import { formatValue } from '../../../simulator/data/format.ts'

@@ -2,18 +2,18 @@
 // whether or not a result turns out wrong. They read a whole node per event, so their cost grows
 // with the number of tasks.
 
-import { alwaysStep } from '../../../simulator/checkers/always-step.ts'
+import { sortBy, sumBy } from '../../../simulator/data/collections.ts'
+import type { NodeId, NodeKind } from '../../../simulator/node/context.ts'
+import { alwaysStep } from '../../../simulator/properties/always-step.ts'
 import {
   type CheckResult,
   filterByKind,
   type NodeView,
   type Property,
   type WatchedNodes,
-} from '../../../simulator/checkers/property.ts'
-import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
-import { sortBy, sumBy } from '../../../simulator/data/collections.ts'
-import type { NodeId, NodeKind } from '../../../simulator/node/context.ts'
+} from '../../../simulator/properties/property.ts'
+import { createSendProperty } from '../../../simulator/properties/send-property.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
 import type { AttemptId } from '../../protocols/scheduling/state.ts'
 import type { HdfsMessage } from '../hdfs/messages.ts'
 import { nameNode } from '../hdfs/name-node/name-node.ts'

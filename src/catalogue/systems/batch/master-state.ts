@@ -1,4 +1,4 @@
-import { readUptime } from '../../../problems/uptime.ts'
+import { readUptime } from '../../../protocols/problems/uptime.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Context } from '../../../simulator/node/context.ts'
 import { getSubmitTime } from '../../protocols/scheduling/options.ts'

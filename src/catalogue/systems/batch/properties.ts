@@ -1,13 +1,13 @@
 // Building blocks for the properties of MapReduce and Spark.
 
-import { each } from '../../../simulator/checkers/each.ts'
-import { eventually } from '../../../simulator/checkers/eventually.ts'
+import type { NodeKind } from '../../../simulator/node/context.ts'
+import { each } from '../../../simulator/properties/each.ts'
+import { eventually } from '../../../simulator/properties/eventually.ts'
 import {
   filterByKind,
   type Property,
   type WatchedNodes,
-} from '../../../simulator/checkers/property.ts'
-import type { NodeKind } from '../../../simulator/node/context.ts'
+} from '../../../simulator/properties/property.ts'
 import { contentsOf, filesAt } from '../hdfs/contents.ts'
 import { dataNode } from '../hdfs/data-node/data-node.ts'
 import { nameNode } from '../hdfs/name-node/name-node.ts'

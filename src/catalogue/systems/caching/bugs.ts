@@ -1,4 +1,4 @@
-import { type Mutants, withBug } from '../../../problems/planted-bug.ts'
+import { type Mutants, withBug } from '../../../protocols/problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /**

@@ -1,15 +1,15 @@
 // Invariants that relate the messages of databases, caches and web servers to their states. They
 // fail at the step that breaks a rule, which a reader may notice much later or never.
 
-import { indexById } from '../../../problems/node-lists.ts'
+import { indexById } from '../../../protocols/problems/node-lists.ts'
+import type { NodeId, NodeKind } from '../../../simulator/node/context.ts'
 import {
   type ConfiguredNodeView,
   filterByKind,
   type Property,
   type WatchedNodes,
-} from '../../../simulator/checkers/property.ts'
-import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
-import type { NodeId, NodeKind } from '../../../simulator/node/context.ts'
+} from '../../../simulator/properties/property.ts'
+import { createSendProperty } from '../../../simulator/properties/send-property.ts'
 import { type Database, type DatabaseOptions, database } from './database.ts'
 import type { CachingMessage } from './messages.ts'
 import type { WebServerSettings } from './web-options.ts'

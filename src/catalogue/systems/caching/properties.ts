@@ -1,7 +1,11 @@
 // The properties of the look-aside cache (memcache).
 
-import { createRecoveryProperty } from '../../../problems/recovery-property.ts'
-import { createHealthCheck } from '../../../simulator/checkers/healthy-nodes.ts'
+import { createRecoveryProperty } from '../../../protocols/problems/recovery-property.ts'
+import { getField, setField } from '../../../simulator/data/kind.ts'
+import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
+import * as is from '../../../simulator/options/checks.ts'
+import { createHealthCheck } from '../../../simulator/properties/healthy-nodes.ts'
 import {
   type ClockInspector,
   type ConfiguredNodeView,
@@ -9,11 +13,7 @@ import {
   createMemoryProperty,
   filterByKind,
   type Property,
-} from '../../../simulator/checkers/property.ts'
-import { getField, setField } from '../../../simulator/data/kind.ts'
-import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
-import type { NodeId } from '../../../simulator/node/context.ts'
-import * as is from '../../../simulator/options/checks.ts'
+} from '../../../simulator/properties/property.ts'
 import { type Database, type DatabaseOptions, database } from './database.ts'
 import { type Memcached, memcached } from './memcached.ts'
 import { type WebServer, webServer } from './web-server.ts'

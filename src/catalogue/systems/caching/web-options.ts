@@ -1,5 +1,5 @@
-import { createKeyChooser, type KeyOptions } from '../../../problems/workloads/keys.ts'
 import { hashRing } from '../../../protocols/consistent-hashing/placement/hash-ring.ts'
+import { createKeyChooser, type KeyOptions } from '../../../protocols/problems/workloads/keys.ts'
 import type { Random } from '../../../simulator/kernel/random.ts'
 import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
 import { type Arrivals, checkArrivals } from '../../../simulator/node/arrivals.ts'

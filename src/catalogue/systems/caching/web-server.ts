@@ -1,4 +1,4 @@
-import { startRequestIdRange } from '../../../problems/request-ids.ts'
+import { startRequestIdRange } from '../../../protocols/problems/request-ids.ts'
 import { getField, setField } from '../../../simulator/data/kind.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../../simulator/node/context.ts'

@@ -1,27 +1,27 @@
-import { pickSuccessor } from '../../../problems/server-rotation.ts'
+import { pickSuccessor } from '../../../protocols/problems/server-rotation.ts'
 import {
   type ClientProgress,
   createOperationsReturnProperty,
-} from '../../../problems/workloads/client-progress.ts'
-import { registerWorkload } from '../../../problems/workloads/mixes.ts'
+} from '../../../protocols/problems/workloads/client-progress.ts'
+import { registerWorkload } from '../../../protocols/problems/workloads/mixes.ts'
 import {
   type PaceOptions,
   type PlannedOperation,
   planOperations,
   workloadShape,
-} from '../../../problems/workloads/pace.ts'
-import { scheduleNextOperation } from '../../../problems/workloads/register-client.ts'
-import type { Workload } from '../../../problems/workloads/workload.ts'
-import type { EventuallyOptions } from '../../../simulator/checkers/eventually.ts'
+} from '../../../protocols/problems/workloads/pace.ts'
+import { scheduleNextOperation } from '../../../protocols/problems/workloads/register-client.ts'
+import type { Workload } from '../../../protocols/problems/workloads/workload.ts'
 import type { ReadWrite, Transaction } from '../../../simulator/checkers/isolation/transaction.ts'
 import type { CasRegisterInput } from '../../../simulator/checkers/models/cas-register.ts'
-import type { Property } from '../../../simulator/checkers/property.ts'
 import { type Micros, seconds } from '../../../simulator/kernel/time.ts'
 import type { Disconnected } from '../../../simulator/node/connection.ts'
 import type { Caller, Connection, Context, NodeId } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
 import * as is from '../../../simulator/options/checks.ts'
+import type { EventuallyOptions } from '../../../simulator/properties/eventually.ts'
+import type { Property } from '../../../simulator/properties/property.ts'
 import { type CassandraBug, selectRules } from './bugs.ts'
 import { type Consistency, checkConsistency } from './consistency.ts'
 import type { Statement, StatementResponse } from './messages.ts'

@@ -1,4 +1,4 @@
-import { addOnce } from '../../../problems/node-lists.ts'
+import { addOnce } from '../../../protocols/problems/node-lists.ts'
 import { type Micros, seconds } from '../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'

@@ -1,13 +1,13 @@
-import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
 import { getClientName, type History, type Operation } from '../../../simulator/checkers/history.ts'
-import {
-  createHistoryProperty,
-  type HistoryCheckResult,
-} from '../../../simulator/checkers/history-property.ts'
-import type { Property } from '../../../simulator/checkers/property.ts'
 import { getOrCreate, increment, sortBy } from '../../../simulator/data/collections.ts'
 import { fingerprint } from '../../../simulator/data/fingerprint.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
+import { alwaysWithMemory } from '../../../simulator/properties/always-with-memory.ts'
+import {
+  createHistoryProperty,
+  type HistoryCheckResult,
+} from '../../../simulator/properties/history/history-property.ts'
+import type { Property } from '../../../simulator/properties/property.ts'
 import { cassandra } from './cassandra.ts'
 import type { CassandraInput } from './client.ts'
 import type { CassandraNode } from './state.ts'

@@ -1,4 +1,4 @@
-import { addOnce, difference } from '../../../problems/node-lists.ts'
+import { addOnce, difference } from '../../../protocols/problems/node-lists.ts'
 import { sortBy } from '../../../simulator/data/collections.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import {

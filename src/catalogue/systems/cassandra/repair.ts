@@ -1,4 +1,4 @@
-import { without } from '../../../problems/node-lists.ts'
+import { without } from '../../../protocols/problems/node-lists.ts'
 import { fromKeys } from '../../../simulator/data/collections.ts'
 import { getField, setField } from '../../../simulator/data/kind.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'

@@ -1,7 +1,7 @@
 // Joins and leaves of nodes; see `advanceRingChange`.
 
-import { difference, without } from '../../../problems/node-lists.ts'
 import { compareBallots } from '../../../protocols/paxos/ballot.ts'
+import { difference, without } from '../../../protocols/problems/node-lists.ts'
 import { fromKeys } from '../../../simulator/data/collections.ts'
 import { getField, setField } from '../../../simulator/data/kind.ts'
 import { ms } from '../../../simulator/kernel/time.ts'

@@ -1,7 +1,7 @@
-import { difference, without } from '../../../problems/node-lists.ts'
 import { getCached } from '../../../protocols/consistent-hashing/bounded-cache.ts'
 import { hashRing } from '../../../protocols/consistent-hashing/placement/hash-ring.ts'
 import type { RingPlacement } from '../../../protocols/consistent-hashing/placement/ring.ts'
+import { difference, without } from '../../../protocols/problems/node-lists.ts'
 import { getOrCreate, increment } from '../../../simulator/data/collections.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
 import { getField } from '../../../simulator/data/kind.ts'

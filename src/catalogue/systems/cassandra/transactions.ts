@@ -1,5 +1,5 @@
-import { addOnce, difference } from '../../../problems/node-lists.ts'
 import { type Ballot, compareBallots } from '../../../protocols/paxos/ballot.ts'
+import { addOnce, difference } from '../../../protocols/problems/node-lists.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import { getField } from '../../../simulator/data/kind.ts'
 import { ms } from '../../../simulator/kernel/time.ts'

@@ -1,9 +1,9 @@
-import type { ServerNaming, SystemCluster } from '../../../problems/system-cluster.ts'
+import type { ServerNaming, SystemCluster } from '../../../protocols/problems/system-cluster.ts'
 import { raftInvariants } from '../../../protocols/raft/properties/invariants.ts'
-import { restrictToHost } from '../../../simulator/checkers/parts/part-properties.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { cluster } from '../../../simulator/node/define-node.ts'
 import * as is from '../../../simulator/options/checks.ts'
+import { restrictToHost } from '../../../simulator/properties/parts/part-properties.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
 import {
   checkpointsFollowLeases,
   everyFollowerTakesACheckpoint,

@@ -1,13 +1,13 @@
 // A model in which a leader lets one follower at a time take a checkpoint, by putting leases in the
 // replicated log.
 
-import { withBug } from '../../../problems/planted-bug.ts'
-import { defineStepModel, type Steps } from '../../../problems/step-model.ts'
-import { always } from '../../../simulator/checkers/always.ts'
-import { each } from '../../../simulator/checkers/each.ts'
+import { withBug } from '../../../protocols/problems/planted-bug.ts'
+import { defineStepModel, type Steps } from '../../../protocols/problems/step-model.ts'
 import type { NodeFactory } from '../../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
 import * as is from '../../../simulator/options/checks.ts'
+import { always } from '../../../simulator/properties/always.ts'
+import { each } from '../../../simulator/properties/each.ts'
 import { type CheckpointLeaseBug, checkpointLeaseBugs } from './bugs.ts'
 import { rules } from './rules.ts'
 

@@ -1,13 +1,13 @@
-import { createRecoveryProperty } from '../../../problems/recovery-property.ts'
-import { always } from '../../../simulator/checkers/always.ts'
-import { each } from '../../../simulator/checkers/each.ts'
-import { isHealthy } from '../../../simulator/checkers/healthy-nodes.ts'
+import { createRecoveryProperty } from '../../../protocols/problems/recovery-property.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import { always } from '../../../simulator/properties/always.ts'
+import { each } from '../../../simulator/properties/each.ts'
+import { isHealthy } from '../../../simulator/properties/healthy-nodes.ts'
 import {
   type ConfiguredNodeView,
   filterByKind,
   type Property,
-} from '../../../simulator/checkers/property.ts'
-import type { Micros } from '../../../simulator/kernel/time.ts'
+} from '../../../simulator/properties/property.ts'
 import {
   type CheckpointingReplica,
   checkpointingReplica,

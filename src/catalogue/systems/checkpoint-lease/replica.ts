@@ -1,5 +1,5 @@
-import { withBug } from '../../../problems/planted-bug.ts'
-import type { StateMachine } from '../../../problems/state-machine.ts'
+import { withBug } from '../../../protocols/problems/planted-bug.ts'
+import type { StateMachine } from '../../../protocols/problems/state-machine.ts'
 import type { RaftOptions } from '../../../protocols/raft/options.ts'
 import { raft } from '../../../protocols/raft/raft.ts'
 import { findSilentFollowers } from '../../../protocols/raft/sending.ts'

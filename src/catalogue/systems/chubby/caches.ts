@@ -1,7 +1,7 @@
 // How the master keeps clients' caches consistent: it invalidates every cached copy of a file
 // before it changes the file. A change's `f` names its operation.
 
-import { addOnce, without } from '../../../problems/node-lists.ts'
+import { addOnce, without } from '../../../protocols/problems/node-lists.ts'
 import type { Change } from './database.ts'
 import type { Path, SessionId } from './messages.ts'
 import { notifySession } from './sessions.ts'

@@ -1,10 +1,10 @@
 // A Chubby replica: a master on top of an embedded Multi-Paxos log. Section numbers (§) refer to
 // the Chubby paper (Burrows, 2006).
 
-import type { LogResponse } from '../../../problems/replicated-log.ts'
 import { masterUntil } from '../../../protocols/paxos/multi/master-lease.ts'
 import { multiPaxos } from '../../../protocols/paxos/multi/multi-paxos.ts'
 import type { MultiPaxosNode } from '../../../protocols/paxos/multi/state.ts'
+import type { LogResponse } from '../../../protocols/problems/replicated-log.ts'
 import { ms, seconds } from '../../../simulator/kernel/time.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'

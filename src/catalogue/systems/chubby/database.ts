@@ -1,7 +1,7 @@
 // The replicated database of a Chubby cell. Section numbers (§) refer to the Chubby paper.
 
-import { without } from '../../../problems/node-lists.ts'
-import type { StateMachine } from '../../../problems/state-machine.ts'
+import { without } from '../../../protocols/problems/node-lists.ts'
+import type { StateMachine } from '../../../protocols/problems/state-machine.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import type {

@@ -1,7 +1,7 @@
 // How the master handles clients' calls on files and locks. Section numbers (§) refer to the Chubby
 // paper.
 
-import { addOnce } from '../../../problems/node-lists.ts'
+import { addOnce } from '../../../protocols/problems/node-lists.ts'
 import {
   closeFile,
   discardIfUnopened,

@@ -1,6 +1,6 @@
 // A lock client on top of Chubby: each lock is a file that the client opens and acquires.
 
-import { type LockAnswer, type LockRequest, toLockPath } from '../../../problems/locks.ts'
+import { type LockAnswer, type LockRequest, toLockPath } from '../../../protocols/problems/locks.ts'
 import { getField, setField } from '../../../simulator/data/kind.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Caller, Context } from '../../../simulator/node/context.ts'

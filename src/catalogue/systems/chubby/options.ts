@@ -1,6 +1,6 @@
 // The options of Chubby's replicas and clients. Section numbers (§) refer to the Chubby paper.
 
-import { validateDriftBound } from '../../../problems/leases.ts'
+import { validateDriftBound } from '../../../protocols/problems/leases.ts'
 import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import * as is from '../../../simulator/options/checks.ts'

@@ -2,14 +2,14 @@
 // `true`, a violation message, or `null` if there was nothing to check. A master's `unaware`
 // sessions have not yet acknowledged the failover.
 
-import { always } from '../../../simulator/checkers/always.ts'
-import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
-import { each } from '../../../simulator/checkers/each.ts'
-import { eventually } from '../../../simulator/checkers/eventually.ts'
-import type { Property } from '../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
+import { always } from '../../../simulator/properties/always.ts'
+import { alwaysWithMemory } from '../../../simulator/properties/always-with-memory.ts'
+import { each } from '../../../simulator/properties/each.ts'
+import { eventually } from '../../../simulator/properties/eventually.ts'
+import type { Property } from '../../../simulator/properties/property.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
 import { chubby } from './chubby.ts'
 import type { SessionId } from './messages.ts'
 import type { ChubbyReplica } from './state.ts'

@@ -1,4 +1,4 @@
-import { computeSafeLeaseDuration } from '../../../problems/leases.ts'
+import { computeSafeLeaseDuration } from '../../../protocols/problems/leases.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 
 /**

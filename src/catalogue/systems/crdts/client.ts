@@ -2,16 +2,16 @@ import {
   createThinkTimeSampler,
   type PaceOptions,
   paceShape,
-} from '../../../problems/workloads/pace.ts'
-import type { Workload } from '../../../problems/workloads/workload.ts'
-import { eventuallyAlways } from '../../../simulator/checkers/eventually-always.ts'
-import { isHealthy } from '../../../simulator/checkers/healthy-nodes.ts'
+} from '../../../protocols/problems/workloads/pace.ts'
+import type { Workload } from '../../../protocols/problems/workloads/workload.ts'
 import { sumBy } from '../../../simulator/data/collections.ts'
 import { type Micros, ms } from '../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { defineProgram } from '../../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../../simulator/node/parsed-options.ts'
 import * as is from '../../../simulator/options/checks.ts'
+import { eventuallyAlways } from '../../../simulator/properties/eventually-always.ts'
+import { isHealthy } from '../../../simulator/properties/healthy-nodes.ts'
 import { type Addition, pnCounter } from './counters.ts'
 import type { Write } from './registers.ts'
 import { type CrdtMessage, crdtReplica } from './replica.ts'

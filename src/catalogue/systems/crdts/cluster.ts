@@ -1,11 +1,11 @@
-import { createRecoveryProperty } from '../../../problems/recovery-property.ts'
-import type { ServerNaming, SystemCluster } from '../../../problems/system-cluster.ts'
-import { isHealthy } from '../../../simulator/checkers/healthy-nodes.ts'
-import { createKindProperty, filterByKind } from '../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
+import { createRecoveryProperty } from '../../../protocols/problems/recovery-property.ts'
+import type { ServerNaming, SystemCluster } from '../../../protocols/problems/system-cluster.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { cluster } from '../../../simulator/node/define-node.ts'
 import * as is from '../../../simulator/options/checks.ts'
+import { isHealthy } from '../../../simulator/properties/healthy-nodes.ts'
+import { createKindProperty, filterByKind } from '../../../simulator/properties/property.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
 import {
   type CrdtOptions,
   crdtReplica,

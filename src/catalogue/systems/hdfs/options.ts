@@ -1,4 +1,4 @@
-import { withBug } from '../../../problems/planted-bug.ts'
+import { withBug } from '../../../protocols/problems/planted-bug.ts'
 import { mapValues } from '../../../simulator/data/collections.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
 import { type Bytes, megabytes } from '../../../simulator/kernel/bytes.ts'

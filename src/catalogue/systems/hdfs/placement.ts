@@ -1,6 +1,6 @@
 // Replica placement. A copyset is a configured group of DataNodes that may hold a block together.
 
-import { difference, without } from '../../../problems/node-lists.ts'
+import { difference, without } from '../../../protocols/problems/node-lists.ts'
 import type { Random } from '../../../simulator/kernel/random.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import type { Settings } from './options.ts'

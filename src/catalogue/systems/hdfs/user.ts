@@ -1,4 +1,3 @@
-import { eventually } from '../../../simulator/checkers/eventually.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
 import type { Random } from '../../../simulator/kernel/random.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
@@ -7,6 +6,7 @@ import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../../simulator/node/parsed-options.ts'
 import { part } from '../../../simulator/node/parts/part.ts'
 import * as is from '../../../simulator/options/checks.ts'
+import { eventually } from '../../../simulator/properties/eventually.ts'
 import { hdfsClient } from './client.ts'
 import type { HdfsAnswer, HdfsClientOptions, HdfsRequest } from './requests.ts'
 

@@ -1,4 +1,4 @@
-import { type Mutants, withBug } from '../../../problems/planted-bug.ts'
+import { type Mutants, withBug } from '../../../protocols/problems/planted-bug.ts'
 import { admission } from './log/producers.ts'
 import { type ReplicationVariant, type Rules, replicationVariants, rules } from './rules.ts'
 

@@ -1,5 +1,5 @@
-import type { SystemCluster } from '../../../problems/system-cluster.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
+import type { SystemCluster } from '../../../protocols/problems/system-cluster.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
 import type { KafkaClientOptions } from './clients/calls.ts'
 import { kafka } from './kafka.ts'
 import type { KafkaOptions } from './options.ts'

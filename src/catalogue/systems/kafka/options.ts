@@ -1,4 +1,4 @@
-import { difference, numberedIds } from '../../../problems/node-lists.ts'
+import { difference, numberedIds } from '../../../protocols/problems/node-lists.ts'
 import { mapValues } from '../../../simulator/data/collections.ts'
 import { formatTime, type Micros, minutes, ms, seconds } from '../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'

@@ -1,4 +1,4 @@
-import { numberedIds } from '../../../problems/node-lists.ts'
+import { numberedIds } from '../../../protocols/problems/node-lists.ts'
 import * as is from '../../../simulator/options/checks.ts'
 
 /** How many partitions each topic has. */

@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutants } from '../../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../../protocols/problems/planted-bug.ts'
 import { type Rules, rules } from './rules.ts'
 
 /**

@@ -1,11 +1,15 @@
-import { computeSafeLeaseDuration, validateDriftBound } from '../../../problems/leases.ts'
-import { createReentryError, type LockAnswer, type LockRequest } from '../../../problems/locks.ts'
-import { getFirstRequestNumber } from '../../../problems/request-ids.ts'
+import { computeSafeLeaseDuration, validateDriftBound } from '../../../protocols/problems/leases.ts'
+import {
+  createReentryError,
+  type LockAnswer,
+  type LockRequest,
+} from '../../../protocols/problems/locks.ts'
+import { getFirstRequestNumber } from '../../../protocols/problems/request-ids.ts'
 import {
   pickNextServer,
   resetRotation,
   type ServerRotation,
-} from '../../../problems/server-rotation.ts'
+} from '../../../protocols/problems/server-rotation.ts'
 import { getField, setField } from '../../../simulator/data/kind.ts'
 import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../../simulator/node/context.ts'

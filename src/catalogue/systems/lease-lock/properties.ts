@@ -1,7 +1,7 @@
-import { filterByKind } from '../../../simulator/checkers/property.ts'
-import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
+import { filterByKind } from '../../../simulator/properties/property.ts'
+import { createSendProperty } from '../../../simulator/properties/send-property.ts'
 import { type LeaseMessage, leaseServer } from './server.ts'
 
 /**

@@ -1,4 +1,4 @@
-import type { StateMachine } from '../../../problems/state-machine.ts'
+import type { StateMachine } from '../../../protocols/problems/state-machine.ts'
 import { getField, setField } from '../../../simulator/data/kind.ts'
 
 /** The holder and waiters of one lock. */

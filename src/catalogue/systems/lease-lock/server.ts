@@ -1,4 +1,4 @@
-import type { LogResponse } from '../../../problems/replicated-log.ts'
+import type { LogResponse } from '../../../protocols/problems/replicated-log.ts'
 import type { RaftOptions } from '../../../protocols/raft/options.ts'
 import { raft } from '../../../protocols/raft/raft.ts'
 import type { RaftServer } from '../../../protocols/raft/state.ts'

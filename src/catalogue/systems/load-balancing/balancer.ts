@@ -1,4 +1,4 @@
-import { startRequestIdRange } from '../../../problems/request-ids.ts'
+import { startRequestIdRange } from '../../../protocols/problems/request-ids.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import type { NodeFactory } from '../../../simulator/node/definition.ts'
 import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'

@@ -1,17 +1,17 @@
 // The properties of `loadBalancingCluster` that compare a node with its options. They read a whole
 // node per event, so their cost grows with the number of servers and requests in flight.
 
-import { createRecoveryProperty } from '../../../problems/recovery-property.ts'
-import { isHealthy } from '../../../simulator/checkers/healthy-nodes.ts'
+import { createRecoveryProperty } from '../../../protocols/problems/recovery-property.ts'
+import { getOrCreate } from '../../../simulator/data/collections.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
+import { isHealthy } from '../../../simulator/properties/healthy-nodes.ts'
 import {
   type ConfiguredNodeView,
   createKindProperty,
   createMemoryProperty,
   filterByKind,
-} from '../../../simulator/checkers/property.ts'
-import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
-import { getOrCreate } from '../../../simulator/data/collections.ts'
-import type { NodeId } from '../../../simulator/node/context.ts'
+} from '../../../simulator/properties/property.ts'
+import { createSendProperty } from '../../../simulator/properties/send-property.ts'
 import { type Backend, type BackendOptions, backend } from './backend.ts'
 import { balancer } from './balancer.ts'
 import type { BalancerSettings } from './options.ts'

@@ -1,4 +1,4 @@
-import { numberedIds } from '../../../problems/node-lists.ts'
+import { numberedIds } from '../../../protocols/problems/node-lists.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import type { NodeSpec } from '../../../simulator/node/definition.ts'

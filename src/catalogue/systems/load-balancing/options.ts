@@ -1,6 +1,6 @@
-import { withBug } from '../../../problems/planted-bug.ts'
 import { hashRing } from '../../../protocols/consistent-hashing/placement/hash-ring.ts'
 import type { RingPlacement } from '../../../protocols/consistent-hashing/placement/ring.ts'
+import { withBug } from '../../../protocols/problems/planted-bug.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'

@@ -1,18 +1,18 @@
 // The properties of load balancers, their backends and their traffic.
 
-import { always } from '../../../simulator/checkers/always.ts'
-import { each } from '../../../simulator/checkers/each.ts'
-import { eventually } from '../../../simulator/checkers/eventually.ts'
+import { getField, setField } from '../../../simulator/data/kind.ts'
+import type { Micros } from '../../../simulator/kernel/time.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
+import * as is from '../../../simulator/options/checks.ts'
+import { always } from '../../../simulator/properties/always.ts'
+import { each } from '../../../simulator/properties/each.ts'
+import { eventually } from '../../../simulator/properties/eventually.ts'
 import {
   type CheckResult,
   createKindProperty,
   createMemoryProperty,
   type Property,
-} from '../../../simulator/checkers/property.ts'
-import { getField, setField } from '../../../simulator/data/kind.ts'
-import type { Micros } from '../../../simulator/kernel/time.ts'
-import type { NodeId } from '../../../simulator/node/context.ts'
-import * as is from '../../../simulator/options/checks.ts'
+} from '../../../simulator/properties/property.ts'
 import { type Backend, backend } from './backend.ts'
 import { balancer } from './balancer.ts'
 import type { Balancer, Choice } from './state.ts'

@@ -1,5 +1,5 @@
-import { startRequestIdRange } from '../../../problems/request-ids.ts'
-import { createKeyChooser, type KeyOptions } from '../../../problems/workloads/keys.ts'
+import { startRequestIdRange } from '../../../protocols/problems/request-ids.ts'
+import { createKeyChooser, type KeyOptions } from '../../../protocols/problems/workloads/keys.ts'
 import { type Micros, seconds } from '../../../simulator/kernel/time.ts'
 import { type Arrivals, checkArrivals } from '../../../simulator/node/arrivals.ts'
 import type { Context, NodeId } from '../../../simulator/node/context.ts'

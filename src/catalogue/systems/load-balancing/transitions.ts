@@ -2,15 +2,15 @@
 // choice per event, so comparing its state before and after an event shows what happened. Each
 // check then derives from the options what a protection must have done. None reads a clock.
 
-import { without } from '../../../problems/node-lists.ts'
+import { without } from '../../../protocols/problems/node-lists.ts'
+import { sum, sumBy } from '../../../simulator/data/collections.ts'
+import { equal } from '../../../simulator/data/equal.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import type {
   ConfiguredNodeView,
   NodeView,
   Property,
-} from '../../../simulator/checkers/property.ts'
-import { sum, sumBy } from '../../../simulator/data/collections.ts'
-import { equal } from '../../../simulator/data/equal.ts'
-import type { NodeId } from '../../../simulator/node/context.ts'
+} from '../../../simulator/properties/property.ts'
 import { balancer } from './balancer.ts'
 import { minComparedServers } from './health.ts'
 import type { BalancerSettings } from './options.ts'

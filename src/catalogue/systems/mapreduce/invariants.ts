@@ -1,9 +1,9 @@
 // White-box invariants of the MapReduce master. Sections are those of Dean and Ghemawat 2004.
 
-import type { CheckResult, NodeView, Property } from '../../../simulator/checkers/property.ts'
-import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { getOrCreate, increment } from '../../../simulator/data/collections.ts'
+import type { CheckResult, NodeView, Property } from '../../../simulator/properties/property.ts'
+import { createSendProperty } from '../../../simulator/properties/send-property.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
 import type { AttemptId } from '../../protocols/scheduling/state.ts'
 import { checkOutputLocations, createBatchInvariants } from '../batch/invariants.ts'
 import type { BatchMessage, Report } from '../batch/messages.ts'

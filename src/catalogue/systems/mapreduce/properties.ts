@@ -1,13 +1,13 @@
 // The properties of MapReduce. Sections are those of Dean and Ghemawat 2004.
 
+import * as is from '../../../simulator/options/checks.ts'
 import {
   type CheckResult,
   type Property,
   toViolationMessage,
   type WatchedNodes,
-} from '../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
-import * as is from '../../../simulator/options/checks.ts'
+} from '../../../simulator/properties/property.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
 import { capacityNeverExceeded } from '../../protocols/scheduling/properties.ts'
 import { readRecords } from '../batch/cluster.ts'
 import type { JobOutcome } from '../batch/master-state.ts'

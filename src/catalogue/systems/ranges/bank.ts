@@ -1,17 +1,15 @@
 // A bank whose accounts are keys in a range-sharded store. The client is a generator: `yield*`
 // suspends it until a response or a timer arrives.
 
-import { type Balances, type BankInput, bank } from '../../../problems/machines/bank.ts'
-import { createOperationsReturnProperty } from '../../../problems/workloads/client-progress.ts'
-import { bankWorkload } from '../../../problems/workloads/mixes.ts'
+import { type Balances, type BankInput, bank } from '../../../protocols/problems/machines/bank.ts'
+import { createOperationsReturnProperty } from '../../../protocols/problems/workloads/client-progress.ts'
+import { bankWorkload } from '../../../protocols/problems/workloads/mixes.ts'
 import {
   type PaceOptions,
   type PlannedOperation,
   planOperations,
-} from '../../../problems/workloads/pace.ts'
-import type { EventuallyOptions } from '../../../simulator/checkers/eventually.ts'
+} from '../../../protocols/problems/workloads/pace.ts'
 import { impossible, type Model } from '../../../simulator/checkers/linearizability/model.ts'
-import type { Property } from '../../../simulator/checkers/property.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import { setField } from '../../../simulator/data/kind.ts'
 import { ms } from '../../../simulator/kernel/time.ts'
@@ -19,6 +17,8 @@ import type { Wait } from '../../../simulator/node/context.ts'
 import { defineProgram } from '../../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../../simulator/node/parsed-options.ts'
 import * as is from '../../../simulator/options/checks.ts'
+import type { EventuallyOptions } from '../../../simulator/properties/eventually.ts'
+import type { Property } from '../../../simulator/properties/property.ts'
 import {
   clientShape,
   createRouter,

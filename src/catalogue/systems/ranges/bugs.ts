@@ -1,4 +1,4 @@
-import { createRuleSelector, type Mutants } from '../../../problems/planted-bug.ts'
+import { createRuleSelector, type Mutants } from '../../../protocols/problems/planted-bug.ts'
 import { contains } from './routes.ts'
 import { mayServe, type Rules, rules } from './rules.ts'
 

@@ -1,29 +1,29 @@
 // The client of a range-sharded store. It is a generator: `yield*` suspends it until a response or
 // a timer arrives.
 
-import { getFirstRequestNumber } from '../../../problems/request-ids.ts'
-import { pickNextServer, type ServerRotation } from '../../../problems/server-rotation.ts'
+import { getFirstRequestNumber } from '../../../protocols/problems/request-ids.ts'
+import { pickNextServer, type ServerRotation } from '../../../protocols/problems/server-rotation.ts'
 import {
   type ClientProgress,
   createOperationsReturnProperty,
-} from '../../../problems/workloads/client-progress.ts'
-import { keyValueWorkload } from '../../../problems/workloads/mixes.ts'
+} from '../../../protocols/problems/workloads/client-progress.ts'
+import { keyValueWorkload } from '../../../protocols/problems/workloads/mixes.ts'
 import {
   type PaceOptions,
   type PlannedOperation,
   paceShape,
   planOperations,
   readThinkTime,
-} from '../../../problems/workloads/pace.ts'
-import { checkWorkload, type Workload } from '../../../problems/workloads/workload.ts'
-import type { EventuallyOptions } from '../../../simulator/checkers/eventually.ts'
+} from '../../../protocols/problems/workloads/pace.ts'
+import { checkWorkload, type Workload } from '../../../protocols/problems/workloads/workload.ts'
 import type { KeyValueInput } from '../../../simulator/checkers/models/key-value.ts'
-import type { Property } from '../../../simulator/checkers/property.ts'
 import { type Micros, ms } from '../../../simulator/kernel/time.ts'
 import type { NodeId, ProgramContext, Wait } from '../../../simulator/node/context.ts'
 import { defineProgram } from '../../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../../simulator/node/parsed-options.ts'
 import * as is from '../../../simulator/options/checks.ts'
+import type { EventuallyOptions } from '../../../simulator/properties/eventually.ts'
+import type { Property } from '../../../simulator/properties/property.ts'
 import { selectRules } from './bugs.ts'
 import type { DataInput } from './data.ts'
 import type { RangeResponse, RangesMessage } from './messages.ts'

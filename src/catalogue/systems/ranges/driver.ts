@@ -1,5 +1,5 @@
-import { difference } from '../../../problems/node-lists.ts'
-import { getFirstRequestNumber } from '../../../problems/request-ids.ts'
+import { difference } from '../../../protocols/problems/node-lists.ts'
+import { getFirstRequestNumber } from '../../../protocols/problems/request-ids.ts'
 import { type Micros, ms } from '../../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'

@@ -2,9 +2,9 @@
 // versions, so a range's predecessors are the ranges with overlapping keys and lower versions. Only
 // the first replica to apply an entry is checked; `raftStatesAgree` compares the others with it.
 
-import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
-import type { CheckResult } from '../../../simulator/checkers/property.ts'
 import { equal } from '../../../simulator/data/equal.ts'
+import { alwaysWithMemory } from '../../../simulator/properties/always-with-memory.ts'
+import type { CheckResult } from '../../../simulator/properties/property.ts'
 import type { Range } from './range.ts'
 import { contains, spansOverlap } from './routes.ts'
 import { getRange, listGroups, rangeStore } from './store.ts'

@@ -1,4 +1,4 @@
-import { validateDriftBound } from '../../../problems/leases.ts'
+import { validateDriftBound } from '../../../protocols/problems/leases.ts'
 import type { RaftOptions } from '../../../protocols/raft/options.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
 import { type Micros, ms } from '../../../simulator/kernel/time.ts'

@@ -1,4 +1,4 @@
-import type { StateMachine } from '../../../problems/state-machine.ts'
+import type { StateMachine } from '../../../protocols/problems/state-machine.ts'
 import type { MembershipAwareMachine } from '../../../protocols/raft/commitment.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import { applyToData, type Data, type DataInput, mergeData, readKey, sliceData } from './data.ts'

@@ -1,4 +1,4 @@
-import { difference } from '../../../problems/node-lists.ts'
+import { difference } from '../../../protocols/problems/node-lists.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 
 /** A range's epoch. Splits and merges raise `version`; membership changes raise `configuration`. */

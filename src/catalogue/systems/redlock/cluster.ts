@@ -1,9 +1,9 @@
-import type { SystemCluster } from '../../../problems/system-cluster.ts'
-import { oneHolderAtATime } from '../../../problems/workloads/lock-properties.ts'
-import { eventually } from '../../../simulator/checkers/eventually.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
+import type { SystemCluster } from '../../../protocols/problems/system-cluster.ts'
+import { oneHolderAtATime } from '../../../protocols/problems/workloads/lock-properties.ts'
 import { cluster } from '../../../simulator/node/define-node.ts'
 import * as is from '../../../simulator/options/checks.ts'
+import { eventually } from '../../../simulator/properties/eventually.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
 import { type InstanceOptions, instanceShape, redlockInstance } from './instance.ts'
 import { type RedlockOptions, redlock } from './lock.ts'
 

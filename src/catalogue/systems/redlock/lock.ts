@@ -1,6 +1,10 @@
-import { computeSafeLeaseDuration, validateDriftBound } from '../../../problems/leases.ts'
-import { createReentryError, type LockAnswer, type LockRequest } from '../../../problems/locks.ts'
-import { getFirstRequestNumber } from '../../../problems/request-ids.ts'
+import { computeSafeLeaseDuration, validateDriftBound } from '../../../protocols/problems/leases.ts'
+import {
+  createReentryError,
+  type LockAnswer,
+  type LockRequest,
+} from '../../../protocols/problems/locks.ts'
+import { getFirstRequestNumber } from '../../../protocols/problems/request-ids.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../../simulator/node/context.ts'

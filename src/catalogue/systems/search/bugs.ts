@@ -1,4 +1,4 @@
-import type { Mutants } from '../../../problems/planted-bug.ts'
+import type { Mutants } from '../../../protocols/problems/planted-bug.ts'
 import type { Rules } from './rules.ts'
 
 /**

@@ -1,6 +1,6 @@
-import type { SystemCluster } from '../../../problems/system-cluster.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
+import type { SystemCluster } from '../../../protocols/problems/system-cluster.ts'
 import type { NodeSpec } from '../../../simulator/node/definition.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
 import type { SearchClientOptions } from './client.ts'
 import { leavesKeepWorking, queriesAreAccountedFor } from './invariants.ts'
 import { buildIndex, computeStatistics, type SearchDocument } from './inverted-index.ts'

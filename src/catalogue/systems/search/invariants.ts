@@ -1,13 +1,13 @@
 // The properties of `searchCluster` that compare the root and the leaves with the messages that
 // they send. They read no clock, so they also hold while clocks drift.
 
+import type { NodeId } from '../../../simulator/node/context.ts'
 import {
   type ConfiguredNodeView,
   createKindProperty,
   filterByKind,
-} from '../../../simulator/checkers/property.ts'
-import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
-import type { NodeId } from '../../../simulator/node/context.ts'
+} from '../../../simulator/properties/property.ts'
+import { createSendProperty } from '../../../simulator/properties/send-property.ts'
 import { searchLeaf } from './leaf.ts'
 import type { Settings } from './options.ts'
 import { searchRoot } from './root.ts'

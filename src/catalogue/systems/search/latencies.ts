@@ -1,7 +1,7 @@
 // How the root of a sharded search copes with slow leaves (shard replicas): it estimates when to
 // hedge, and puts slow leaves on probation (Dean and Barroso, "The tail at scale", 2013).
 
-import { difference } from '../../../problems/node-lists.ts'
+import { difference } from '../../../protocols/problems/node-lists.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import type { Ctx, Query, SearchRoot } from './state.ts'

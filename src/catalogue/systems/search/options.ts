@@ -1,5 +1,5 @@
-import { numberedIds } from '../../../problems/node-lists.ts'
-import { withBug } from '../../../problems/planted-bug.ts'
+import { numberedIds } from '../../../protocols/problems/node-lists.ts'
+import { withBug } from '../../../protocols/problems/planted-bug.ts'
 import { formatValue } from '../../../simulator/data/format.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { hashText } from '../../../simulator/kernel/text-hash.ts'

@@ -1,19 +1,19 @@
 // The properties of the sharded search.
 
-import { createRecoveryProperty } from '../../../problems/recovery-property.ts'
-import { always } from '../../../simulator/checkers/always.ts'
+import { createRecoveryProperty } from '../../../protocols/problems/recovery-property.ts'
 import type { History } from '../../../simulator/checkers/history.ts'
-import { createHistoryProperty } from '../../../simulator/checkers/history-property.ts'
+import { getOrCreate } from '../../../simulator/data/collections.ts'
+import { getField, setField } from '../../../simulator/data/kind.ts'
+import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
+import * as is from '../../../simulator/options/checks.ts'
+import { always } from '../../../simulator/properties/always.ts'
+import { createHistoryProperty } from '../../../simulator/properties/history/history-property.ts'
 import {
   type CheckResult,
   createKindProperty,
   type Property,
   undecided,
-} from '../../../simulator/checkers/property.ts'
-import { getOrCreate } from '../../../simulator/data/collections.ts'
-import { getField, setField } from '../../../simulator/data/kind.ts'
-import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
-import * as is from '../../../simulator/options/checks.ts'
+} from '../../../simulator/properties/property.ts'
 import { countCategories, type Hit, type InvertedIndex, searchIndex } from './inverted-index.ts'
 import { searchLeaf } from './leaf.ts'
 import { getShard, type Settings } from './options.ts'

@@ -1,11 +1,11 @@
 // White-box invariants of the Spark driver. They read every running application per event, so their
 // cost grows with the number of partitions.
 
-import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
-import type { CheckResult, NodeView, Property } from '../../../simulator/checkers/property.ts'
-import { createSendProperty } from '../../../simulator/checkers/send-property.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { increment } from '../../../simulator/data/collections.ts'
+import { alwaysWithMemory } from '../../../simulator/properties/always-with-memory.ts'
+import type { CheckResult, NodeView, Property } from '../../../simulator/properties/property.ts'
+import { createSendProperty } from '../../../simulator/properties/send-property.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
 import type { AttemptId } from '../../protocols/scheduling/state.ts'
 import { checkOutputLocations, createBatchInvariants } from '../batch/invariants.ts'
 import type { BatchMessage, Report } from '../batch/messages.ts'

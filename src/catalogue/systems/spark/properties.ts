@@ -1,14 +1,14 @@
 // The properties of Spark.
 
-import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
+import { fingerprint } from '../../../simulator/data/fingerprint.ts'
+import { alwaysWithMemory } from '../../../simulator/properties/always-with-memory.ts'
 import {
   type CheckResult,
   type Property,
   toViolationMessage,
   type WatchedNodes,
-} from '../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
-import { fingerprint } from '../../../simulator/data/fingerprint.ts'
+} from '../../../simulator/properties/property.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
 import { capacityNeverExceeded } from '../../protocols/scheduling/properties.ts'
 import {
   createAllSucceedProperty,

@@ -1,7 +1,7 @@
 // The DAG scheduler: a job is split into stages at its shuffles, and a stage runs only if its
 // output is needed and missing.
 
-import { addOnce } from '../../../problems/node-lists.ts'
+import { addOnce } from '../../../protocols/problems/node-lists.ts'
 import { ms } from '../../../simulator/kernel/time.ts'
 import { closeSet, openSet, setHeld } from '../../protocols/scheduling/task-sets.ts'
 import { endAction, uncache } from './actions.ts'

@@ -1,15 +1,15 @@
 // Invariants of a ZooKeeper server's tree and sessions, and of the lock recipe.
 
-import { toLockPath } from '../../../problems/locks.ts'
-import { always } from '../../../simulator/checkers/always.ts'
-import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
-import { each } from '../../../simulator/checkers/each.ts'
+import { toLockPath } from '../../../protocols/problems/locks.ts'
+import { always } from '../../../simulator/properties/always.ts'
+import { alwaysWithMemory } from '../../../simulator/properties/always-with-memory.ts'
+import { each } from '../../../simulator/properties/each.ts'
 import {
   createMemoryProperty,
   filterByKind,
   type Property,
-} from '../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
+} from '../../../simulator/properties/property.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
 import { getSessionId, zookeeperLock } from './lock.ts'
 import type { SessionId, Submission } from './messages.ts'
 import type { ZookeeperServer } from './state.ts'

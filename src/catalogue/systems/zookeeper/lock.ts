@@ -5,7 +5,7 @@ import {
   type LockAnswer,
   type LockRequest,
   toLockPath,
-} from '../../../problems/locks.ts'
+} from '../../../protocols/problems/locks.ts'
 import { sortBy } from '../../../simulator/data/collections.ts'
 import { getField, setField } from '../../../simulator/data/kind.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'

@@ -1,12 +1,12 @@
-import { toLockPath } from '../../../problems/locks.ts'
-import { sameLogSameState } from '../../../problems/replicated-log.ts'
+import { toLockPath } from '../../../protocols/problems/locks.ts'
+import { sameLogSameState } from '../../../protocols/problems/replicated-log.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
 import {
   createMemoryProperty,
   filterByKind,
   type NodeView,
   type WatchedNodes,
-} from '../../../simulator/checkers/property.ts'
-import type { NodeId } from '../../../simulator/node/context.ts'
+} from '../../../simulator/properties/property.ts'
 import { type ZookeeperClient, zookeeperClient } from './client.ts'
 import { zookeeperLock } from './lock.ts'
 import type { Path, Stat, Submission, WatchKind } from './messages.ts'

@@ -1,6 +1,6 @@
 // How a ZooKeeper server serves its connected clients: reads locally, writes through the leader.
 
-import { without } from '../../../problems/node-lists.ts'
+import { without } from '../../../protocols/problems/node-lists.ts'
 import type { Connection } from '../../../simulator/node/context.ts'
 import {
   type Change,

@@ -1,19 +1,19 @@
-import { createOperationsReturnProperty } from '../../../problems/workloads/client-progress.ts'
-import { type PlannedOperation, workloadShape } from '../../../problems/workloads/pace.ts'
+import { createOperationsReturnProperty } from '../../../protocols/problems/workloads/client-progress.ts'
+import { type PlannedOperation, workloadShape } from '../../../protocols/problems/workloads/pace.ts'
 import {
   endOperation,
   type RegisterClient,
   type RegisterClientOptions,
   registerClient,
-} from '../../../problems/workloads/register-client.ts'
-import type { EventuallyOptions } from '../../../simulator/checkers/eventually.ts'
+} from '../../../protocols/problems/workloads/register-client.ts'
 import type { RegisterInput } from '../../../simulator/checkers/models/register.ts'
-import type { Property } from '../../../simulator/checkers/property.ts'
 import type { Context } from '../../../simulator/node/context.ts'
 import { defineNode } from '../../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../../simulator/node/parsed-options.ts'
 import { part } from '../../../simulator/node/parts/part.ts'
 import * as is from '../../../simulator/options/checks.ts'
+import type { EventuallyOptions } from '../../../simulator/properties/eventually.ts'
+import type { Property } from '../../../simulator/properties/property.ts'
 import {
   sessionShape,
   type ZookeeperAnswer,

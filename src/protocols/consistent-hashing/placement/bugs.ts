@@ -1,4 +1,4 @@
-import type { PlantedBug } from '../../../problems/planted-bug.ts'
+import type { PlantedBug } from '../../problems/planted-bug.ts'
 import { createHashRingDefinition, type HashRingOptions } from './hash-ring.ts'
 import { getMember } from './membership.ts'
 import { modulo } from './modulo.ts'

@@ -1,7 +1,7 @@
 // The proposer's side of Multi-Paxos: winning a ballot (phase 1) and proposing in slots (phase 2).
 
-import { findDueRound } from '../../../problems/quorums/quorum-check.ts'
-import { toLoggedCommand, type WriteRequest } from '../../../problems/replicated-log.ts'
+import { findDueRound } from '../../problems/quorums/quorum-check.ts'
+import { toLoggedCommand, type WriteRequest } from '../../problems/replicated-log.ts'
 import { type Ballot, compareBallots } from '../ballot.ts'
 import { listAccepted } from './accepting.ts'
 import { selectRules } from './bugs.ts'

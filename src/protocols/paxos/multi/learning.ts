@@ -1,7 +1,7 @@
 // The learner's side of Multi-Paxos: learning chosen slots, applying them, and catching up.
 
-import { applyOnce } from '../../../problems/sessions.ts'
 import { clone } from '../../../simulator/data/clone.ts'
+import { applyOnce } from '../../problems/sessions.ts'
 import { compareBallots } from '../ballot.ts'
 import { serveReads } from './reads.ts'
 import {

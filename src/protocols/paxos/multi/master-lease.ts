@@ -1,5 +1,5 @@
-import { computeSafeLeaseDuration } from '../../../problems/leases.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
+import { computeSafeLeaseDuration } from '../../problems/leases.ts'
 import type { Ballot } from '../ballot.ts'
 import {
   type Candidate,

@@ -1,16 +1,16 @@
 // The steps of the Multi-Paxos safety proof, as properties. An observer returns `true`, a violation
 // message, or `null` when it has nothing to check.
 
-import { addOnce, listIds } from '../../../problems/node-lists.ts'
+import { fingerprint } from '../../../simulator/data/fingerprint.ts'
+import { formatValue } from '../../../simulator/data/format.ts'
 import {
   type CheckResult,
   createKindProperty,
   createMemoryProperty,
   type Property,
-} from '../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
-import { fingerprint } from '../../../simulator/data/fingerprint.ts'
-import { formatValue } from '../../../simulator/data/format.ts'
+} from '../../../simulator/properties/property.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
+import { addOnce, listIds } from '../../problems/node-lists.ts'
 import {
   checkDeciders,
   type Deciders,

@@ -1,5 +1,5 @@
-import { evaluateQuery } from '../../../problems/sessions.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
+import { evaluateQuery } from '../../problems/sessions.ts'
 import { extendLease, requestLease } from './master-lease.ts'
 import {
   type Ctx,

@@ -1,11 +1,11 @@
-import { keyValueStore } from '../../../problems/machines/key-value-store.ts'
-import { isQuorum, type QuorumPhase, type Quorums } from '../../../problems/quorums/quorums.ts'
-import type { LogRequest, LogResponse } from '../../../problems/replicated-log.ts'
-import type { LoggedCommand, Replica } from '../../../problems/sessions.ts'
-import type { StateMachine } from '../../../problems/state-machine.ts'
 import { type Micros, ms } from '../../../simulator/kernel/time.ts'
 import type { Caller, Context, MessagesByType, NodeId } from '../../../simulator/node/context.ts'
 import type { NodeParts } from '../../../simulator/node/definition-fields.ts'
+import { keyValueStore } from '../../problems/machines/key-value-store.ts'
+import { isQuorum, type QuorumPhase, type Quorums } from '../../problems/quorums/quorums.ts'
+import type { LogRequest, LogResponse } from '../../problems/replicated-log.ts'
+import type { LoggedCommand, Replica } from '../../problems/sessions.ts'
+import type { StateMachine } from '../../problems/state-machine.ts'
 import type { Ballot } from '../ballot.ts'
 
 /** A slot's value: a client command, or a no-op that fills a gap (Lamport 2001, §3). */

@@ -1,14 +1,14 @@
 // A simulated client that requests Raft membership changes and leadership transfers.
 
-import { getGrowingTimeout, pickNextServer } from '../../../problems/server-rotation.ts'
-import { readUptime } from '../../../problems/uptime.ts'
-import { type EventuallyOptions, eventually } from '../../../simulator/checkers/eventually.ts'
-import type { Property } from '../../../simulator/checkers/property.ts'
 import { type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
 import type { NodeId, ProgramContext } from '../../../simulator/node/context.ts'
 import { defineProgram } from '../../../simulator/node/define-node.ts'
 import { withOptionChecks } from '../../../simulator/node/parsed-options.ts'
 import * as is from '../../../simulator/options/checks.ts'
+import { type EventuallyOptions, eventually } from '../../../simulator/properties/eventually.ts'
+import type { Property } from '../../../simulator/properties/property.ts'
+import { getGrowingTimeout, pickNextServer } from '../../problems/server-rotation.ts'
+import { readUptime } from '../../problems/uptime.ts'
 import type { AdministratorRequest, Message } from '../messages.ts'
 
 /** A request to the leader, and its earliest start time in µs since the start of the run. */

@@ -1,15 +1,15 @@
 // Raft cluster configurations: their majorities, and the steps of a membership change. Sections
 // cite Ongaro & Ousterhout (2014), and "dissertation" Ongaro (2014).
 
-import { difference, without } from '../../../problems/node-lists.ts'
+import type { NodeId } from '../../../simulator/node/context.ts'
+import { difference, without } from '../../problems/node-lists.ts'
 import {
   isQuorum,
   listQuorumServers,
   listQuorumVoters,
   type QuorumPhase,
   type Quorums,
-} from '../../../problems/quorums/quorums.ts'
-import type { NodeId } from '../../../simulator/node/context.ts'
+} from '../../problems/quorums/quorums.ts'
 
 /** The servers of a cluster: C_new, or C_old,new while `outgoing` is set (§6). */
 export interface Configuration {

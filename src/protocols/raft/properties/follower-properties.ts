@@ -3,9 +3,9 @@
 // `unread: 'nothing at risk'`, a change that triggers no check does not count as exercising the
 // property.
 
-import { indexById } from '../../../problems/node-lists.ts'
-import { alwaysStepUncopied } from '../../../simulator/checkers/always-step.ts'
-import { createKindProperty, type Property } from '../../../simulator/checkers/property.ts'
+import { alwaysStepUncopied } from '../../../simulator/properties/always-step.ts'
+import { createKindProperty, type Property } from '../../../simulator/properties/property.ts'
+import { indexById } from '../../problems/node-lists.ts'
 import { findLatestConfigurationIndex, getLogEnd, lastIndex, lastTerm, termAt } from '../log.ts'
 import type { LogEnd } from '../messages.ts'
 import { raft } from '../raft.ts'

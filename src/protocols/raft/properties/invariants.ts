@@ -1,12 +1,12 @@
 // Raft's invariants for reads and leases ("dissertation" is Ongaro 2014), and the list of all its
 // invariants. A round is one numbered heartbeat broadcast of a leader.
 
-import { createReadInvariant } from '../../../problems/confirmed-reads.ts'
-import { createLeaseInvariant } from '../../../problems/leases.ts'
-import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
-import type { Property } from '../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
 import { formatTime } from '../../../simulator/kernel/time.ts'
+import { alwaysWithMemory } from '../../../simulator/properties/always-with-memory.ts'
+import type { Property } from '../../../simulator/properties/property.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
+import { createReadInvariant } from '../../problems/confirmed-reads.ts'
+import { createLeaseInvariant } from '../../problems/leases.ts'
 import { getCurrentConfiguration } from '../log.ts'
 import { isMajority } from '../membership/configuration.ts'
 import type { Settings } from '../options.ts'

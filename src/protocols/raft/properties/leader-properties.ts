@@ -3,13 +3,13 @@
 // `unread: 'nothing at risk'`, a change that triggers no check does not count as exercising the
 // property.
 
-import { indexById } from '../../../problems/node-lists.ts'
-import { alwaysStep } from '../../../simulator/checkers/always-step.ts'
+import { alwaysStep } from '../../../simulator/properties/always-step.ts'
 import {
   createKindProperty,
   type NodeView,
   type Property,
-} from '../../../simulator/checkers/property.ts'
+} from '../../../simulator/properties/property.ts'
+import { indexById } from '../../problems/node-lists.ts'
 import { configurationAt, getCurrentConfiguration, termAt } from '../log.ts'
 import { isMajority, isVoter } from '../membership/configuration.ts'
 import { raft } from '../raft.ts'

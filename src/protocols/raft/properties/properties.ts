@@ -3,15 +3,13 @@
 // leader). With `unread: 'nothing at risk'`, a change that triggers no check does not count as
 // exercising the property.
 
-import {
-  compareAppliedLogs,
-  isSameEntry,
-  sameLogSameState,
-} from '../../../problems/replicated-log.ts'
-import { alwaysStepUncopied } from '../../../simulator/checkers/always-step.ts'
-import { alwaysWithMemory } from '../../../simulator/checkers/always-with-memory.ts'
-import { type EventuallyOptions, eventually } from '../../../simulator/checkers/eventually.ts'
-import { listMissingFollowers } from '../../../simulator/checkers/healthy-nodes.ts'
+import { clone } from '../../../simulator/data/clone.ts'
+import { formatValue } from '../../../simulator/data/format.ts'
+import type { NodeId, NodeKind } from '../../../simulator/node/context.ts'
+import { alwaysStepUncopied } from '../../../simulator/properties/always-step.ts'
+import { alwaysWithMemory } from '../../../simulator/properties/always-with-memory.ts'
+import { type EventuallyOptions, eventually } from '../../../simulator/properties/eventually.ts'
+import { listMissingFollowers } from '../../../simulator/properties/healthy-nodes.ts'
 import {
   type CheckResult,
   createKindProperty,
@@ -19,11 +17,9 @@ import {
   filterByKind,
   type NodeView,
   type Property,
-} from '../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../simulator/checkers/shipped-list.ts'
-import { clone } from '../../../simulator/data/clone.ts'
-import { formatValue } from '../../../simulator/data/format.ts'
-import type { NodeId, NodeKind } from '../../../simulator/node/context.ts'
+} from '../../../simulator/properties/property.ts'
+import { shippedList } from '../../../simulator/properties/shipped-list.ts'
+import { compareAppliedLogs, isSameEntry, sameLogSameState } from '../../problems/replicated-log.ts'
 import { entryAt, getCurrentConfiguration, lastIndex, lastTerm, termAt } from '../log.ts'
 import { isMajority, listServers } from '../membership/configuration.ts'
 import { raft } from '../raft.ts'

@@ -2,10 +2,14 @@
 // violate them, and must do so, because one group with misconfigured members looks the same. Which
 // property fails first depends on the terms of their leaders, so the hint is for the whole run.
 
-import { withFailureHint } from '../../../simulator/checkers/failure-hint.ts'
-import { filterByKind, type NodeView, type Property } from '../../../simulator/checkers/property.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
+import { withFailureHint } from '../../../simulator/properties/failure-hint.ts'
+import {
+  filterByKind,
+  type NodeView,
+  type Property,
+} from '../../../simulator/properties/property.ts'
 import { raft } from '../raft.ts'
 import type { RaftServer } from '../state.ts'
 

@@ -1,6 +1,6 @@
-import type { NodeView } from '../../../simulator/checkers/property.ts'
 import type { NodeId } from '../../../simulator/node/context.ts'
 import type { DirtyTracker } from '../../../simulator/node/instance/dirty-tracker.ts'
+import type { NodeView } from '../../../simulator/properties/property.ts'
 import { type LogView, lastIndex, lastTerm } from '../log.ts'
 
 /**

@@ -1,6 +1,6 @@
 // What each kind of fault of `serviceFaults()` does at a call, and the ways in which systematic runs
 // try it. Each kind has a mode for the request and the reply, and for the caller and the callee if it
-// affects a node. `test/explore/systematic/victims.ts` has a bug that only that mode reveals.
+// affects a node. `test/search/systematic/victims.ts` has a bug that only that mode reveals.
 // `disk-error` differs: it hits a program's own calls, and has a mode for each error.
 
 import type { CallAction, CallFault, CallPhase, Disconnect } from '../../faults/fault.ts'

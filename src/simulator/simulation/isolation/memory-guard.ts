@@ -2,10 +2,10 @@
 // with the node, so the property would compare the present with itself. Only a property may change
 // its memory, so the memory must be the same at each call as it was after the call before.
 
-import type { Property, WatchedNodes } from '../../checkers/property.ts'
-import type { TraceMonitor } from '../../checkers/trace-monitor.ts'
 import { isObject } from '../../data/kind.ts'
 import { UsageError } from '../../kernel/errors.ts'
+import type { Property, WatchedNodes } from '../../properties/property.ts'
+import type { TraceMonitor } from '../../properties/trace-monitor.ts'
 import { type Contents, estimateCost, findPath, hasChanged, readGraph } from './object-contents.ts'
 
 /** For one property in one run, in the units of `estimateCost`: some hundreds of calls. */

@@ -1,8 +1,8 @@
 // Under `serviceFaults()`, a goal that is unmet at the end of a run may only be late, as after a
 // timeout or a backoff. It counts as violated only if a longer run of the same plan misses it too.
 
-import type { Property } from '../../checkers/property.ts'
 import { isServiceFaults } from '../../faults/service-faults.ts'
+import type { Property } from '../../properties/property.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
 const lengthFactor = 3

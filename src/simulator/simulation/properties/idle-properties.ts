@@ -1,9 +1,9 @@
 // Describes the properties that checked nothing, for campaigns and the model checker.
 
-import { listOriginals } from '../../checkers/parts/part-properties.ts'
-import type { Property } from '../../checkers/property.ts'
-import { areShippedTogether } from '../../checkers/shipped-list.ts'
 import { createNotExercised, type Diagnostic, withCase } from '../../kernel/diagnostics.ts'
+import { listOriginals } from '../../properties/parts/part-properties.ts'
+import type { Property } from '../../properties/property.ts'
+import { areShippedTogether } from '../../properties/shipped-list.ts'
 import { describeIdleCallback, formatCallbackKey } from '../recording/callback-uses.ts'
 
 /**

@@ -1,10 +1,10 @@
-import { clockReads } from '../../checkers/guards/clock-reads.ts'
-import { createFieldExposer } from '../../checkers/guards/node-view-fields.ts'
-import { nodeViewGuard } from '../../checkers/guards/node-view-guard.ts'
-import type { ClockReading } from '../../checkers/property.ts'
 import type { Micros } from '../../kernel/time.ts'
 import type { DirtyTracker } from '../../node/instance/dirty-tracker.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
+import { clockReads } from '../../properties/guards/clock-reads.ts'
+import { createFieldExposer } from '../../properties/guards/node-view-fields.ts'
+import { nodeViewGuard } from '../../properties/guards/node-view-guard.ts'
+import type { ClockReading } from '../../properties/property.ts'
 import type { SubscriberGroup } from './subscriber-groups.ts'
 
 /** The view of a node that properties get, with its subscribers. */

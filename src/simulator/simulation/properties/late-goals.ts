@@ -2,9 +2,9 @@
 // misses counts as violated only if it is missed with more time too. Shrunk and varied plans keep the
 // label of their long run, so this rule also holds while its failure is shrunk or replayed.
 
-import { listOriginals } from '../../checkers/parts/part-properties.ts'
-import type { Property } from '../../checkers/property.ts'
 import type { Micros } from '../../kernel/time.ts'
+import { listOriginals } from '../../properties/parts/part-properties.ts'
+import type { Property } from '../../properties/property.ts'
 import { isLongSeed } from '../scenario/dense-runs.ts'
 import type { Plan } from '../scenario/plan.ts'
 import type { Scenario } from '../scenario/scenario.ts'

@@ -1,10 +1,3 @@
-import {
-  type Ending,
-  type Monitor,
-  type Property,
-  readsEveryStep,
-  undecided,
-} from '../../checkers/property.ts'
 import { describeErrorOrigin } from '../../kernel/error-origin.ts'
 import { UsageError } from '../../kernel/errors.ts'
 import { mapPacked } from '../../kernel/map-packed.ts'
@@ -14,6 +7,13 @@ import type { Delivery, Output, Send } from '../../node/effects.ts'
 import type { DirtyTracker } from '../../node/instance/dirty-tracker.ts'
 import type { NodeInstance } from '../../node/instance/node-instance.ts'
 import { describeCrash } from '../../node/step.ts'
+import {
+  type Ending,
+  type Monitor,
+  type Property,
+  readsEveryStep,
+  undecided,
+} from '../../properties/property.ts'
 import { isFrozenWriteError } from '../isolation/message-mutation.ts'
 import type { ConditionFailure } from '../loop/driver-control.ts'
 import type { Scenario } from '../scenario/scenario.ts'

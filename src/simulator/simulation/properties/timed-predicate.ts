@@ -2,8 +2,8 @@
 // there, so it is evaluated at both ends of the interval, and bisection finds the microsecond at which
 // it changes. A value that changes and changes back within one interval is missed.
 
-import type { Rule, WatchedNodes } from '../../checkers/property.ts'
 import type { Micros } from '../../kernel/time.ts'
+import type { Rule, WatchedNodes } from '../../properties/property.ts'
 
 type StateRule = Extract<Rule, { type: 'state' }>
 

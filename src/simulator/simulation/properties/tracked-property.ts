@@ -1,8 +1,8 @@
-import { clockReads } from '../../checkers/guards/clock-reads.ts'
-import type { NodeView, Property } from '../../checkers/property.ts'
-import type { TraceMonitor } from '../../checkers/trace-monitor.ts'
 import { PredicateError, UnavailableStateError, UsageError } from '../../kernel/errors.ts'
 import type { Micros } from '../../kernel/time.ts'
+import { clockReads } from '../../properties/guards/clock-reads.ts'
+import type { NodeView, Property } from '../../properties/property.ts'
+import type { TraceMonitor } from '../../properties/trace-monitor.ts'
 import type { TimedPredicate } from './timed-predicate.ts'
 
 /** A property with its state in one run. */

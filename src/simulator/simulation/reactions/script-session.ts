@@ -1,7 +1,6 @@
 // Executes a script: a user's generator that tests one real node (`subject`) by playing all the
 // others, sending messages in their names and expecting or forbidding replies.
 
-import { describeSend } from '../../checkers/trace-property.ts'
 import { equal } from '../../data/equal.ts'
 import { findUnsupported } from '../../data/validate.ts'
 import type { Fault } from '../../faults/fault.ts'
@@ -11,6 +10,7 @@ import { checkMessage } from '../../node/argument-checks.ts'
 import type { AnyMessage, NodeId } from '../../node/context.ts'
 import type { Output, Send, SendWithOrigin } from '../../node/effects.ts'
 import * as is from '../../options/checks.ts'
+import { describeSend } from '../../properties/trace-property.ts'
 import { formatMessage } from '../../trace/message-text.ts'
 import { evaluateFilter } from '../filter.ts'
 import type {

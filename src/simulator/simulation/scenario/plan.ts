@@ -96,7 +96,7 @@ export interface Plan {
   readonly interactive?: boolean
 }
 
-/** See `explore/steps/steering.ts`. */
+/** See `failures/steps/steering.ts`. */
 interface SteeringNote {
   readonly digest: string
   readonly necessary: readonly string[]

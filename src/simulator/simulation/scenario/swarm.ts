@@ -6,11 +6,11 @@
  * scenario that a plan runs in.
  */
 
-import { bindAddedProperties } from '../../checkers/parts/part-properties.ts'
-import type { Property } from '../../checkers/property.ts'
 import { fromKeys, getOrCreate } from '../../data/collections.ts'
 import { Random } from '../../kernel/random.ts'
 import * as is from '../../options/checks.ts'
+import { bindAddedProperties } from '../../properties/parts/part-properties.ts'
+import type { Property } from '../../properties/property.ts'
 import { findContestedSwarm } from './contested-runs.ts'
 import { checkParameters, copyOverrides, listProperties } from './parameters.ts'
 import { drawRoughParameters, findRoughSettings } from './rough-runs.ts'

@@ -28,7 +28,7 @@ import {
   read,
   register,
   scriptedClient,
-} from '../../../problems/scripted-log-client.ts'
+} from '../../../protocols/problems/scripted-log-client.ts'
 
 function createSimulation(
   requests: readonly (readonly [time: number, server: string, request: LogRequest])[],

@@ -24,7 +24,7 @@ import {
   read,
   register,
   scriptedClient,
-} from '../../../problems/scripted-log-client.ts'
+} from '../../../protocols/problems/scripted-log-client.ts'
 
 it('responds once all backups have an operation, and fails over to a backup with every acknowledged one', () => {
   const run = new Simulation(

@@ -23,7 +23,7 @@ import {
   read,
   register,
   scriptedClient,
-} from '../../../problems/scripted-log-client.ts'
+} from '../../../protocols/problems/scripted-log-client.ts'
 
 /** n1 is the primary of view 0. */
 function createSimulation(

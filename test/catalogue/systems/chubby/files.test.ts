@@ -4,7 +4,7 @@ import { handleCommitted } from '../../../../src/catalogue/systems/chubby/files.
 import { createMaster } from '../../../../src/catalogue/systems/chubby/mastership.ts'
 import { resolveCellSettings } from '../../../../src/catalogue/systems/chubby/options.ts'
 import type { Ctx } from '../../../../src/catalogue/systems/chubby/state.ts'
-import { RecordingContext } from '../../../../src/verify/states/nodes/recording-context.ts'
+import { RecordingContext } from '../../../../src/search/verify/states/nodes/recording-context.ts'
 
 it('an ephemeral file is deleted if its session ended while it was being created (§2.3)', () => {
   const database = chubbyDatabase.initial()

@@ -20,7 +20,7 @@ import {
   read,
   register,
   scriptedClient,
-} from '../../../problems/scripted-log-client.ts'
+} from '../../problems/scripted-log-client.ts'
 
 /** n1 leads from 200 ms on, as the others wait longer. */
 function createSimulation(

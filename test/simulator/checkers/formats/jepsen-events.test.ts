@@ -2,12 +2,12 @@ import { expect, it } from 'vitest'
 import {
   createHistoryChecker,
   type HistoryCheckOptions,
-} from '../../../../src/runner/history/history-models.ts'
+} from '../../../../src/platform/runner/history/history-models.ts'
 import { ednLinesOf } from '../../../../src/simulator/checkers/formats/edn-lines.ts'
 import { readHistory } from '../../../../src/simulator/checkers/formats/history-reader.ts'
 import type { History, Operation } from '../../../../src/simulator/checkers/history.ts'
 import { CONSISTENCY_MODELS } from '../../../../src/simulator/checkers/isolation/consistency-model.ts'
-import type { Property } from '../../../../src/simulator/checkers/property.ts'
+import type { Property } from '../../../../src/simulator/properties/property.ts'
 import { simulate } from '../../../../src/simulator/simulation/simulate.ts'
 import { importScenario, scenarioPaths } from '../../../scenarios/scenario-paths.ts'
 

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { findHistoryEvidence } from '../../../../src/explore/explain/history-evidence.ts'
+import { findHistoryEvidence } from '../../../../src/failures/explain/history-evidence.ts'
 import { checkLinearizability } from '../../../../src/simulator/checkers/linearizability/check.ts'
 import { impossible } from '../../../../src/simulator/checkers/linearizability/model.ts'
-import { linearizable } from '../../../../src/simulator/checkers/linearizable.ts'
 import { keyValue } from '../../../../src/simulator/checkers/models/key-value.ts'
 import { set } from '../../../../src/simulator/checkers/models/set.ts'
+import { linearizable } from '../../../../src/simulator/properties/history/linearizable.ts'
 
 const items = Array.from({ length: 40 }, (_, index) => `<${index}>`)
 const lacking = items.toSpliced(20, 1)

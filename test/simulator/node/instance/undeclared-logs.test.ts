@@ -1,7 +1,7 @@
 import { defineNode, ms, noCrash, scenario, simulate } from 'lightcone'
 import { expect, test } from 'vitest'
-import { type Batch, batchFromRun, mergeBatches } from '../../../../src/explore/batch.ts'
-import { listCheckDiagnostics } from '../../../../src/explore/batch-diagnostics.ts'
+import { type Batch, batchFromRun, mergeBatches } from '../../../../src/search/campaign/batch.ts'
+import { listCheckDiagnostics } from '../../../../src/search/campaign/batch-diagnostics.ts'
 import { applyLevels } from '../../../../src/simulator/kernel/diagnostics.ts'
 
 const createData = () => ({

@@ -12,7 +12,7 @@ import {
 import { type Sim, simulated } from 'lightcone/inline'
 import { expect, test } from 'vitest'
 import { atCall } from '../../../../src/simulator/faults/call-fault.ts'
-import { inlineProgram } from '../../../programs/inline-programs.ts'
+import { inlineProgram } from '../../../real-code/programs/inline-programs.ts'
 
 /** Returns the faults of the first run that fails as expected; none if all pass. */
 async function findFaults(

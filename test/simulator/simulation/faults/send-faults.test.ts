@@ -14,8 +14,8 @@ import {
   traceProperty,
 } from 'lightcone'
 import { expect, test } from 'vitest'
-import { readFailure } from '../../../../src/corpus/corpus.ts'
-import { replaySaved } from '../../../../src/corpus/replay-saved.ts'
+import { readFailure } from '../../../../src/platform/corpus/corpus.ts'
+import { replaySaved } from '../../../../src/platform/corpus/replay-saved.ts'
 import store from '../../../released/send-trigger/store.mjs'
 
 interface SenderOptions {

@@ -1,8 +1,8 @@
 import { defineNode, defineProgram, ms, scenario, seconds, simulate } from 'lightcone'
 import { expect, it } from 'vitest'
-import { listSeeds, runCampaign } from '../../../../src/explore/campaign.ts'
-import { createScenario } from '../../../modes/mistaken-scenario.ts'
-import { mistakes } from '../../../modes/mistakes.ts'
+import { listSeeds, runCampaign } from '../../../../src/search/campaign/campaign.ts'
+import { createScenario } from '../../../product/modes/mistaken-scenario.ts'
+import { mistakes } from '../../../product/modes/mistakes.ts'
 
 const shape = { nodes: 3, writes: 3, latencyMax: ms(2), duplication: 0, persist: 0 }
 const create = (name, kind = 'handlers') => createScenario(mistakes[name], kind, shape)

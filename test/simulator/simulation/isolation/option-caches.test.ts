@@ -1,6 +1,6 @@
 import { cluster, crash, defineNode, scenario, simulate } from 'lightcone'
 import { expect, it } from 'vitest'
-import { runCampaign } from '../../../../src/explore/campaign.ts'
+import { runCampaign } from '../../../../src/search/campaign/campaign.ts'
 import { SharingError } from '../../../../src/simulator/simulation/isolation/object-contents.ts'
 
 function create(options, use, count = 2) {

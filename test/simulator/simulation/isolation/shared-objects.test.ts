@@ -2,9 +2,9 @@ import { cluster, defineNode, defineVariant, ms, part, scenario } from 'lightcon
 import { afterAll, expect, it } from 'vitest'
 import userRaft from '../../../../bench/peers/lightcone/user-raft.mjs'
 import raftSwarm from '../../../../scenarios/raft/swarm-test.ts'
-import { listSeeds, runCampaign } from '../../../../src/explore/campaign.ts'
+import { listSeeds, runCampaign } from '../../../../src/search/campaign/campaign.ts'
 import { SharingError } from '../../../../src/simulator/simulation/isolation/object-contents.ts'
-import { BuiltCommand } from '../../../cli/built-command.ts'
+import { BuiltCommand } from '../../../front-ends/cli/built-command.ts'
 import { listKeys } from '../../kernel/emitted-diagnostics.ts'
 
 const command = new BuiltCommand()

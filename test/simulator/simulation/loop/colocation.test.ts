@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { verify } from '../../../../src/search/verify/verify.ts'
 import {
   at,
   clockDrift,
@@ -18,7 +19,6 @@ import { scenario } from '../../../../src/simulator/simulation/scenario/define-s
 import type { ScenarioParts } from '../../../../src/simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../../../src/simulator/simulation/simulate.ts'
 import { Simulation } from '../../../../src/simulator/simulation/simulation.ts'
-import { verify } from '../../../../src/verify/verify.ts'
 
 interface Witness {
   heard: Record<string, number>

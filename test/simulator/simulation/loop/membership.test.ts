@@ -1,9 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { explain } from '../../../../src/explore/explain/explain.ts'
-import { always } from '../../../../src/simulator/checkers/always.ts'
-import { alwaysStep } from '../../../../src/simulator/checkers/always-step.ts'
-import { eventually } from '../../../../src/simulator/checkers/eventually.ts'
-import type { Property } from '../../../../src/simulator/checkers/property.ts'
+import { explain } from '../../../../src/failures/explain/explain.ts'
+import { verify } from '../../../../src/search/verify/verify.ts'
 import {
   addNode,
   at,
@@ -22,13 +19,16 @@ import {
 } from '../../../../src/simulator/node/define-node.ts'
 import type { NodeSpec } from '../../../../src/simulator/node/definition.ts'
 import { part } from '../../../../src/simulator/node/parts/part.ts'
+import { always } from '../../../../src/simulator/properties/always.ts'
+import { alwaysStep } from '../../../../src/simulator/properties/always-step.ts'
+import { eventually } from '../../../../src/simulator/properties/eventually.ts'
+import type { Property } from '../../../../src/simulator/properties/property.ts'
 import { scenario } from '../../../../src/simulator/simulation/scenario/define-scenario.ts'
 import { planOf } from '../../../../src/simulator/simulation/scenario/plan.ts'
 import type { ScenarioParts } from '../../../../src/simulator/simulation/scenario/scenario.ts'
 import { rewind, simulate } from '../../../../src/simulator/simulation/simulate.ts'
 import { Simulation } from '../../../../src/simulator/simulation/simulation.ts'
 import { formatTranscript } from '../../../../src/simulator/trace/transcript.ts'
-import { verify } from '../../../../src/verify/verify.ts'
 
 type Nodes = Readonly<Record<string, NodeSpec>>
 type Timed = readonly [time: number, fault: Fault]

@@ -11,8 +11,8 @@ import {
 import { check } from 'lightcone/fast-check'
 import { simulated } from 'lightcone/inline'
 import { expect, test } from 'vitest'
-import { listBatchDiagnostics } from '../../../../src/explore/batch-diagnostics.ts'
-import { listSeeds, runCampaign } from '../../../../src/explore/campaign.ts'
+import { listBatchDiagnostics } from '../../../../src/search/campaign/batch-diagnostics.ts'
+import { listSeeds, runCampaign } from '../../../../src/search/campaign/campaign.ts'
 
 /** Two peers send a greeting periodically. The run takes 4 s. */
 function createParts(interval: number, within?: number) {

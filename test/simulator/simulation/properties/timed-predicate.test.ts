@@ -23,7 +23,7 @@ import {
   verify,
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import { findFailingNodes } from '../../../../src/simulator/checkers/failing-nodes.ts'
+import { findFailingNodes } from '../../../../src/simulator/properties/failing-nodes.ts'
 
 /** Takes a lease of 100 ms at the time `from`, and forgets it 200 ms later. */
 const holder = defineNode('holder', {

@@ -14,9 +14,9 @@ import {
   validity,
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import { evaluateBatch, listIdleCallbacks } from '../../../../src/explore/batch-verdict.ts'
-import { runCampaign } from '../../../../src/explore/campaign.ts'
-import { decideCampaign } from '../../../../src/explore/verdict.ts'
+import { evaluateBatch, listIdleCallbacks } from '../../../../src/search/campaign/batch-verdict.ts'
+import { runCampaign } from '../../../../src/search/campaign/campaign.ts'
+import { decideCampaign } from '../../../../src/search/campaign/verdict.ts'
 import { create, holds, kind, yes } from '../ticking-scenario.ts'
 
 const runSeeds = (model) =>

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { linearizable } from '../../../../src/simulator/checkers/linearizable.ts'
 import { register } from '../../../../src/simulator/checkers/models/register.ts'
-import { undecided } from '../../../../src/simulator/checkers/property.ts'
+import { linearizable } from '../../../../src/simulator/properties/history/linearizable.ts'
+import { undecided } from '../../../../src/simulator/properties/property.ts'
 import { HistoryRecorder } from '../../../../src/simulator/simulation/recording/history-recorder.ts'
 
 describe('a history', () => {

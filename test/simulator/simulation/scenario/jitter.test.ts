@@ -4,8 +4,8 @@ import { type ServiceFaultOptions, scenario, seconds, serviceFaults } from 'ligh
 import { check } from 'lightcone/fast-check'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { expect, test } from 'vitest'
-import { catchFailure } from '../../../inline/run-once.ts'
-import { inlineProgram } from '../../../programs/inline-programs.ts'
+import { catchFailure } from '../../../real-code/inline/run-once.ts'
+import { inlineProgram } from '../../../real-code/programs/inline-programs.ts'
 import { twoSockets } from './two-sockets.ts'
 
 const run = (body: (sim: Sim) => unknown, options: SimulatedOptions = {}) =>

@@ -10,9 +10,9 @@ import {
   verify,
   withParameters,
 } from '../../../../src/engine.ts'
+import { prepareSearch } from '../../../../src/search/verify/requirements.ts'
 import { pinParameters } from '../../../../src/simulator/simulation/scenario/parameters.ts'
 import { listCopyWarnings } from '../../../../src/simulator/simulation/scenario/validate-scenario.ts'
-import { prepareSearch } from '../../../../src/verify/requirements.ts'
 import { listKeys } from '../../kernel/emitted-diagnostics.ts'
 
 const node = defineNode('node', { initial: () => ({}) })

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import { formatFailureJson } from '../../../../src/corpus/failure-json.ts'
-import { encodeToken, parseToken } from '../../../../src/corpus/token.ts'
 import {
   type FailureRecord,
   failureFormat,
   parseFailure,
-} from '../../../../src/explore/replay/failure-record.ts'
-import { fromJson, toJson } from '../../../../src/runner/distributed/json-lines.ts'
-import { pack, unpack } from '../../../../src/runner/threads/thread-message.ts'
+} from '../../../../src/failures/replay/failure-record.ts'
+import { formatFailureJson } from '../../../../src/platform/corpus/failure-json.ts'
+import { encodeToken, parseToken } from '../../../../src/platform/corpus/token.ts'
+import { fromJson, toJson } from '../../../../src/platform/runner/distributed/json-lines.ts'
+import { pack, unpack } from '../../../../src/platform/runner/threads/thread-message.ts'
 import { describeUnstorablePlan } from '../../../../src/simulator/simulation/scenario/plan-json.ts'
 
 const createPlan = (...operations: unknown[]) => ({

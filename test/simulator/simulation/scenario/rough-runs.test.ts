@@ -19,11 +19,11 @@ import {
 import { consensusSuite, replicatedLogSuite } from 'lightcone/conformance'
 import { check } from 'lightcone/fast-check'
 import { describe, expect, it } from 'vitest'
-import { Campaign, listSeeds, runCampaign } from '../../../../src/explore/campaign.ts'
-import { countAffordableRoughRuns } from '../../../../src/explore/rough-run-budget.ts'
-import { selectSearches } from '../../../../src/explore/search-selection.ts'
+import { Campaign, listSeeds, runCampaign } from '../../../../src/search/campaign/campaign.ts'
+import { countAffordableRoughRuns } from '../../../../src/search/campaign/rough-run-budget.ts'
+import { selectSearches } from '../../../../src/search/campaign/search-selection.ts'
 import { selectVariant } from '../../../../src/simulator/simulation/scenario/swarm.ts'
-import { builtIns } from '../../../conformance/built-in-suites.ts'
+import { builtIns } from '../../../protocols/conformance/built-in-suites.ts'
 import { failsOnlyWhenRough } from './fails-only-when-rough.ts'
 
 const listPlans = (scenario: Scenario, count: number) =>

@@ -12,7 +12,7 @@ import {
   verify,
   withParameters,
 } from '../../../../src/engine.ts'
-import { recordRun } from '../../../../src/explore/recording/recording.ts'
+import { recordRun } from '../../../../src/failures/recording/recording.ts'
 
 const greeter = defineNode<{ greetings: number }, { type: 'hello' }>('greeter', {
   initial: () => ({ greetings: 0 }),

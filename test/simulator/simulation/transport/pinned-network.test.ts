@@ -6,7 +6,7 @@ import { scenario } from '../../../../src/simulator/simulation/scenario/define-s
 import { planOf } from '../../../../src/simulator/simulation/scenario/plan.ts'
 import { simulate } from '../../../../src/simulator/simulation/simulate.ts'
 import { type Pin, toPin } from '../../../../src/simulator/simulation/transport/pinned-network.ts'
-import { rumourWorld } from '../../../browser/rumour-world.ts'
+import { rumourWorld } from '../../../environments/browser/rumour-world.ts'
 
 describe('a pinned network', () => {
   it('reproduces a run without network randomness if every message is pinned', {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { frame, int32 } from '../../../../src/databases/postgres/messages.ts'
+import { frame, int32 } from '../../../../src/real-code/databases/postgres/messages.ts'
 import type { FrameReader, Side } from '../../../../src/simulator/trace/calls/frame.ts'
 import { maskIds, nameSql, normalizeSql } from '../../../../src/simulator/trace/calls/names.ts'
 import { StreamReader } from '../../../../src/simulator/trace/calls/stream-reader.ts'

@@ -4,7 +4,7 @@ import { formatTime, seconds } from '../../../../src/simulator/kernel/time.ts'
 import { simulate } from '../../../../src/simulator/simulation/simulate.ts'
 import { mermaidDiagram } from '../../../../src/simulator/trace/exporters/mermaid.ts'
 import { Journal } from '../../../../src/simulator/trace/journal.ts'
-import { forgetfulVoters } from '../../../explore/shrink/forgetful-voters.ts'
+import { forgetfulVoters } from '../../../failures/shrink/forgetful-voters.ts'
 import { nodes, events as recorded } from './recorded.ts'
 
 /** Renders a diagram with Mermaid itself, and reads its participants, arrows and notes. */

@@ -1,5 +1,5 @@
 import { simulate } from '../../../../src/simulator/simulation/simulate.ts'
-import { forgetfulVoters } from '../../../explore/shrink/forgetful-voters.ts'
+import { forgetfulVoters } from '../../../failures/shrink/forgetful-voters.ts'
 
 /** A run with messages handled, lost and sent twice, crashes, and faults. */
 export const recorded = simulate(

@@ -1,4 +1,4 @@
-import { without } from '../../../../problems/node-lists.ts'
+import { without } from '../../../../protocols/problems/node-lists.ts'
 import type { Micros } from '../../../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../../../simulator/node/context.ts'
 import { defineNode } from '../../../../simulator/node/define-node.ts'

@@ -1,17 +1,17 @@
 // The properties of rollback recovery. `state.now` is a process's current point of execution, with
 // its application state and message counts.
 
-import { always } from '../../../../simulator/checkers/always.ts'
-import { type EventuallyOptions, eventually } from '../../../../simulator/checkers/eventually.ts'
-import { isHealthy } from '../../../../simulator/checkers/healthy-nodes.ts'
+import { formatValue } from '../../../../simulator/data/format.ts'
+import * as is from '../../../../simulator/options/checks.ts'
+import { always } from '../../../../simulator/properties/always.ts'
+import { type EventuallyOptions, eventually } from '../../../../simulator/properties/eventually.ts'
+import { isHealthy } from '../../../../simulator/properties/healthy-nodes.ts'
 import {
   createKindProperty,
   type NodeView,
   type Property,
-} from '../../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
-import { formatValue } from '../../../../simulator/data/format.ts'
-import * as is from '../../../../simulator/options/checks.ts'
+} from '../../../../simulator/properties/property.ts'
+import { shippedList } from '../../../../simulator/properties/shipped-list.ts'
 import type { GlobalState } from '../process.ts'
 import { countSent, getSentLog } from './process-point.ts'
 import { recoverable } from './recoverable.ts'

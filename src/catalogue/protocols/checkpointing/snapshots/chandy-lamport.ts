@@ -1,6 +1,6 @@
 // A node that wraps an application process and takes Chandy–Lamport snapshots of the computation.
 
-import { without } from '../../../../problems/node-lists.ts'
+import { without } from '../../../../protocols/problems/node-lists.ts'
 import { clone } from '../../../../simulator/data/clone.ts'
 import { fromKeys } from '../../../../simulator/data/collections.ts'
 import { ms } from '../../../../simulator/kernel/time.ts'

@@ -1,8 +1,8 @@
-import { always } from '../../../../simulator/checkers/always.ts'
-import { alwaysWithMemory } from '../../../../simulator/checkers/always-with-memory.ts'
-import { createKindProperty, type Property } from '../../../../simulator/checkers/property.ts'
 import { fingerprint } from '../../../../simulator/data/fingerprint.ts'
 import { formatValue } from '../../../../simulator/data/format.ts'
+import { always } from '../../../../simulator/properties/always.ts'
+import { alwaysWithMemory } from '../../../../simulator/properties/always-with-memory.ts'
+import { createKindProperty, type Property } from '../../../../simulator/properties/property.ts'
 import { chandyLamport } from './chandy-lamport.ts'
 import { checkStableProperty, type StableProperty } from './state.ts'
 

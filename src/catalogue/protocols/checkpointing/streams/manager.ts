@@ -1,4 +1,4 @@
-import { difference } from '../../../../problems/node-lists.ts'
+import { difference } from '../../../../protocols/problems/node-lists.ts'
 import { type Micros, ms } from '../../../../simulator/kernel/time.ts'
 import type { Context, NodeId } from '../../../../simulator/node/context.ts'
 import { defineNode } from '../../../../simulator/node/define-node.ts'

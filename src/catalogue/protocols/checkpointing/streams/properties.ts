@@ -1,13 +1,13 @@
 // The properties of checkpointed stream processing. A task's `work` is its operator state, a
 // `Tally` counts the records from one sender, and `attempt` counts the job's deployments.
 
-import { always } from '../../../../simulator/checkers/always.ts'
-import { eventually } from '../../../../simulator/checkers/eventually.ts'
-import { createKindProperty, type Property } from '../../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
 import type { Micros } from '../../../../simulator/kernel/time.ts'
 import type { NodeId } from '../../../../simulator/node/context.ts'
 import * as is from '../../../../simulator/options/checks.ts'
+import { always } from '../../../../simulator/properties/always.ts'
+import { eventually } from '../../../../simulator/properties/eventually.ts'
+import { createKindProperty, type Property } from '../../../../simulator/properties/property.ts'
+import { shippedList } from '../../../../simulator/properties/shipped-list.ts'
 import { streamManager } from './manager.ts'
 import type { StreamTask, Tally } from './state.ts'
 import { streamTask } from './task.ts'

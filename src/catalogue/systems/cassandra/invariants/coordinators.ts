@@ -1,10 +1,10 @@
 // Invariants of the coordinator of plain reads and writes. A request's record is changed in place,
 // so a reference to it still shows the replies that were counted after the request has ended.
 
-import type { CheckResult } from '../../../../simulator/checkers/property.ts'
-import { createSendProperty } from '../../../../simulator/checkers/send-property.ts'
 import { equal } from '../../../../simulator/data/equal.ts'
 import type { NodeId } from '../../../../simulator/node/context.ts'
+import type { CheckResult } from '../../../../simulator/properties/property.ts'
+import { createSendProperty } from '../../../../simulator/properties/send-property.ts'
 import { cassandra } from '../cassandra.ts'
 import { readsOneReplica } from '../consistency.ts'
 import type { CassandraMessage } from '../messages.ts'

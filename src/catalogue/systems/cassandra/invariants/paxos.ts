@@ -1,12 +1,12 @@
 // Invariants of the messages of lightweight transactions, checked against a record of each ballot.
 
 import { type Ballot, compareBallots } from '../../../../protocols/paxos/ballot.ts'
-import type { CheckResult } from '../../../../simulator/checkers/property.ts'
-import { createSendProperty } from '../../../../simulator/checkers/send-property.ts'
 import { equal } from '../../../../simulator/data/equal.ts'
 import { formatValue } from '../../../../simulator/data/format.ts'
 import { getField } from '../../../../simulator/data/kind.ts'
 import type { NodeId } from '../../../../simulator/node/context.ts'
+import type { CheckResult } from '../../../../simulator/properties/property.ts'
+import { createSendProperty } from '../../../../simulator/properties/send-property.ts'
 import { cassandra } from '../cassandra.ts'
 import {
   type CassandraMessage,

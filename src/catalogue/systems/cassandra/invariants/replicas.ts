@@ -1,10 +1,10 @@
 // Invariants of a replica's storage: its rows and hints, and the replies that vouch for them.
 
-import type { CheckResult, Property } from '../../../../simulator/checkers/property.ts'
-import { createSendProperty } from '../../../../simulator/checkers/send-property.ts'
 import { equal } from '../../../../simulator/data/equal.ts'
 import { getField } from '../../../../simulator/data/kind.ts'
 import type { NodeId } from '../../../../simulator/node/context.ts'
+import type { CheckResult, Property } from '../../../../simulator/properties/property.ts'
+import { createSendProperty } from '../../../../simulator/properties/send-property.ts'
 import { cassandra } from '../cassandra.ts'
 import type { CassandraMessage, Messages } from '../messages.ts'
 import { ANY_RING } from '../replica.ts'

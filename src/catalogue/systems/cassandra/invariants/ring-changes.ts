@@ -2,12 +2,12 @@
 // is its progress.
 
 import { compareBallots } from '../../../../protocols/paxos/ballot.ts'
-import type { CheckResult } from '../../../../simulator/checkers/property.ts'
-import { createSendProperty } from '../../../../simulator/checkers/send-property.ts'
 import { appendTo } from '../../../../simulator/data/collections.ts'
 import { equal } from '../../../../simulator/data/equal.ts'
 import { getField } from '../../../../simulator/data/kind.ts'
 import type { NodeId } from '../../../../simulator/node/context.ts'
+import type { CheckResult } from '../../../../simulator/properties/property.ts'
+import { createSendProperty } from '../../../../simulator/properties/send-property.ts'
 import { cassandra } from '../cassandra.ts'
 import {
   type CassandraMessage,

@@ -1,14 +1,14 @@
 // What the invariants expect of rows and consistency levels. It shares no code with `mergeRows` and
 // `requiredAcks`, so that it notices their bugs.
 
-import { indexById } from '../../../../problems/node-lists.ts'
+import { indexById } from '../../../../protocols/problems/node-lists.ts'
+import { getField } from '../../../../simulator/data/kind.ts'
+import type { NodeId } from '../../../../simulator/node/context.ts'
 import {
   type ConfiguredNodeView,
   filterByKind,
   type WatchedNodes,
-} from '../../../../simulator/checkers/property.ts'
-import { getField } from '../../../../simulator/data/kind.ts'
-import type { NodeId } from '../../../../simulator/node/context.ts'
+} from '../../../../simulator/properties/property.ts'
 import { cassandra } from '../cassandra.ts'
 import type { Consistency } from '../consistency.ts'
 import type { CassandraSettings } from '../options.ts'

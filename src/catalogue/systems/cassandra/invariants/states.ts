@@ -1,17 +1,17 @@
 // Properties of the servers alone. They hold whatever consistency levels the clients use.
 
 import { compareBallots } from '../../../../protocols/paxos/ballot.ts'
-import { alwaysWithMemory } from '../../../../simulator/checkers/always-with-memory.ts'
-import { createEndOfRunProperty } from '../../../../simulator/checkers/end-of-run.ts'
-import { isHealthy } from '../../../../simulator/checkers/healthy-nodes.ts'
+import { equal } from '../../../../simulator/data/equal.ts'
+import { formatValue } from '../../../../simulator/data/format.ts'
+import { getField } from '../../../../simulator/data/kind.ts'
+import { alwaysWithMemory } from '../../../../simulator/properties/always-with-memory.ts'
+import { createEndOfRunProperty } from '../../../../simulator/properties/end-of-run.ts'
+import { isHealthy } from '../../../../simulator/properties/healthy-nodes.ts'
 import {
   type CheckResult,
   filterByKind,
   type Property,
-} from '../../../../simulator/checkers/property.ts'
-import { equal } from '../../../../simulator/data/equal.ts'
-import { formatValue } from '../../../../simulator/data/format.ts'
-import { getField } from '../../../../simulator/data/kind.ts'
+} from '../../../../simulator/properties/property.ts'
 import { cassandra } from '../cassandra.ts'
 import { compareProposals, type PaxosRegisters } from '../messages.ts'
 import type { Ring } from '../ring.ts'

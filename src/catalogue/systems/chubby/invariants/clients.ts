@@ -1,15 +1,15 @@
 // Invariants that compare a client with the master's record of its session. They hold in a scenario
 // without clients. Section numbers (§) refer to the Chubby paper.
 
-import { alwaysStepUncopied } from '../../../../simulator/checkers/always-step.ts'
-import { alwaysWithMemory } from '../../../../simulator/checkers/always-with-memory.ts'
+import { alwaysStepUncopied } from '../../../../simulator/properties/always-step.ts'
+import { alwaysWithMemory } from '../../../../simulator/properties/always-with-memory.ts'
 import {
   createMemoryProperty,
   filterByKind,
   type NodeView,
   type Property,
-} from '../../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
+} from '../../../../simulator/properties/property.ts'
+import { shippedList } from '../../../../simulator/properties/shipped-list.ts'
 import { chubby, getDatabase } from '../chubby.ts'
 import { chubbyClient } from '../client.ts'
 import type { ChubbyClient } from '../client-state.ts'

@@ -1,8 +1,8 @@
 // Invariants of a master's volatile records. Section numbers (§) refer to the Chubby paper.
 
-import { alwaysWithMemory } from '../../../../simulator/checkers/always-with-memory.ts'
-import { createKindProperty, type Property } from '../../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
+import { alwaysWithMemory } from '../../../../simulator/properties/always-with-memory.ts'
+import { createKindProperty, type Property } from '../../../../simulator/properties/property.ts'
+import { shippedList } from '../../../../simulator/properties/shipped-list.ts'
 import { chubby, getDatabase } from '../chubby.ts'
 import { type Database, findLock } from '../database.ts'
 import type { Path } from '../messages.ts'

@@ -2,7 +2,7 @@
 // rebuild the pipeline when a node fails. A pipeline's `since` is when the client began to wait for
 // its next acknowledgement.
 
-import { without } from '../../../../problems/node-lists.ts'
+import { without } from '../../../../protocols/problems/node-lists.ts'
 import type { NodeId } from '../../../../simulator/node/context.ts'
 import { type Block, createBacklog, cutPacket, toBlockVersion, withPacket } from '../blocks.ts'
 import type { Call, Messages } from '../messages.ts'

@@ -2,7 +2,7 @@
 // block to one length. A replica is FINALIZED, being written (RBW), or waiting to be recovered
 // after a restart (RWR).
 
-import { without } from '../../../../problems/node-lists.ts'
+import { without } from '../../../../protocols/problems/node-lists.ts'
 import type { NodeId } from '../../../../simulator/node/context.ts'
 import { type Block, type BlockId, packetsUpTo, toBlockVersion } from '../blocks.ts'
 import type { DataNodeCommand, ReplicaReport } from '../messages.ts'

@@ -1,9 +1,9 @@
 // A white-box invariant of the NameNode's decisions about DataNodes. It judges each decision by the
 // reports that the NameNode had at the time, and counts them without the NameNode's own functions.
 
-import type { NodeView, Property } from '../../../../simulator/checkers/property.ts'
-import { createSendProperty } from '../../../../simulator/checkers/send-property.ts'
 import type { NodeId } from '../../../../simulator/node/context.ts'
+import type { NodeView, Property } from '../../../../simulator/properties/property.ts'
+import { createSendProperty } from '../../../../simulator/properties/send-property.ts'
 import type { BlockId } from '../blocks.ts'
 import type { DataNodeCommand, HdfsMessage } from '../messages.ts'
 import { recoveryLeaseHolder } from '../name-node/leases.ts'

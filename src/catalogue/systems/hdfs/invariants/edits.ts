@@ -1,11 +1,11 @@
 // A white-box invariant of the namespace. It replays each Active's edits on a copy of the namespace,
 // and checks every edit against the state that precedes it.
 
-import type { CheckResult, NodeView } from '../../../../simulator/checkers/property.ts'
-import { createSendProperty } from '../../../../simulator/checkers/send-property.ts'
 import { clone } from '../../../../simulator/data/clone.ts'
 import { equal } from '../../../../simulator/data/equal.ts'
 import type { NodeId } from '../../../../simulator/node/context.ts'
+import type { CheckResult, NodeView } from '../../../../simulator/properties/property.ts'
+import { createSendProperty } from '../../../../simulator/properties/send-property.ts'
 import type { BlockId } from '../blocks.ts'
 import type { Call, HdfsMessage } from '../messages.ts'
 import { recoveryLeaseHolder } from '../name-node/leases.ts'

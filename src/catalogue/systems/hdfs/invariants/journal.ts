@@ -1,14 +1,14 @@
 // White-box invariants of the edit log: what the JournalNodes promise, and what a NameNode must
 // have made durable before it acts.
 
+import { getOrCreate } from '../../../../simulator/data/collections.ts'
+import type { NodeId } from '../../../../simulator/node/context.ts'
 import {
   type CheckResult,
   filterByKind,
   type NodeView,
-} from '../../../../simulator/checkers/property.ts'
-import { createSendProperty } from '../../../../simulator/checkers/send-property.ts'
-import { getOrCreate } from '../../../../simulator/data/collections.ts'
-import type { NodeId } from '../../../../simulator/node/context.ts'
+} from '../../../../simulator/properties/property.ts'
+import { createSendProperty } from '../../../../simulator/properties/send-property.ts'
 import { type JournalNode, journalNode } from '../journal-node.ts'
 import type { HdfsMessage, JournalRequest, Messages, Segment } from '../messages.ts'
 import { nameNode } from '../name-node/name-node.ts'

@@ -1,14 +1,14 @@
 // White-box invariants of DataNodes. They compare all replicas of a node with those before the
 // event, so their cost per event grows with the number of replicas.
 
+import { getPeer } from '../../../../simulator/node/connection.ts'
+import type { Connection, NodeId } from '../../../../simulator/node/context.ts'
 import {
   type CheckResult,
   filterByKind,
   type NodeView,
-} from '../../../../simulator/checkers/property.ts'
-import { createSendProperty } from '../../../../simulator/checkers/send-property.ts'
-import { getPeer } from '../../../../simulator/node/connection.ts'
-import type { Connection, NodeId } from '../../../../simulator/node/context.ts'
+} from '../../../../simulator/properties/property.ts'
+import { createSendProperty } from '../../../../simulator/properties/send-property.ts'
 import { areIntact, type BlockId, countRecords, endOffset } from '../blocks.ts'
 import { dataNode } from '../data-node/data-node.ts'
 import type { DataNode, Replica } from '../data-node/state.ts'

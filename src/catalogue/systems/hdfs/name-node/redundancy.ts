@@ -1,7 +1,7 @@
 // Keeps each block at its replication factor: schedules copies, and deletes excess replicas. A
 // `'doomed'` replica has a pending command to delete it.
 
-import { difference, without } from '../../../../problems/node-lists.ts'
+import { difference, without } from '../../../../protocols/problems/node-lists.ts'
 import { increment, sortBy, sum } from '../../../../simulator/data/collections.ts'
 import type { NodeId } from '../../../../simulator/node/context.ts'
 import { type BlockId, toBlockVersion } from '../blocks.ts'

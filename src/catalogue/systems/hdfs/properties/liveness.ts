@@ -1,11 +1,11 @@
-import { createEndOfRunProperty } from '../../../../simulator/checkers/end-of-run.ts'
-import { createHealthCheck } from '../../../../simulator/checkers/healthy-nodes.ts'
+import { createEndOfRunProperty } from '../../../../simulator/properties/end-of-run.ts'
+import { createHealthCheck } from '../../../../simulator/properties/healthy-nodes.ts'
 import {
   type CheckResult,
   filterByKind,
   type Property,
-} from '../../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
+} from '../../../../simulator/properties/property.ts'
+import { shippedList } from '../../../../simulator/properties/shipped-list.ts'
 import { areIntact, type BlockId, countRecords } from '../blocks.ts'
 import { dataNode } from '../data-node/data-node.ts'
 import { nameNode } from '../name-node/name-node.ts'

@@ -2,11 +2,11 @@
 // compared by `fingerprint`, a canonical string form.
 
 import type { History, Operation } from '../../../../simulator/checkers/history.ts'
-import { createHistoryProperty } from '../../../../simulator/checkers/history-property.ts'
-import type { Property } from '../../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
 import { appendTo, sortBy } from '../../../../simulator/data/collections.ts'
 import { fingerprint } from '../../../../simulator/data/fingerprint.ts'
+import { createHistoryProperty } from '../../../../simulator/properties/history/history-property.ts'
+import type { Property } from '../../../../simulator/properties/property.ts'
+import { shippedList } from '../../../../simulator/properties/shipped-list.ts'
 import type { HdfsAnswer, HdfsRequest } from '../requests.ts'
 
 type HdfsOperation = Operation<HdfsRequest, HdfsAnswer>

@@ -1,14 +1,14 @@
 // Safety properties of HDFS. Nodes append what they do to an `audit` log, which these check.
 
-import { alwaysStep } from '../../../../simulator/checkers/always-step.ts'
+import { alwaysStep } from '../../../../simulator/properties/always-step.ts'
 import {
   type CheckResult,
   createMemoryProperty,
   filterByKind,
   type NodeView,
   type Property,
-} from '../../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
+} from '../../../../simulator/properties/property.ts'
+import { shippedList } from '../../../../simulator/properties/shipped-list.ts'
 import { areIntact, type Block, type BlockId, countRecords } from '../blocks.ts'
 import { dataNode } from '../data-node/data-node.ts'
 import type { DataNode, Replica } from '../data-node/state.ts'

@@ -2,7 +2,7 @@
 // to its copy of the cluster state (`image`), and takes the role that this gives it in each
 // partition.
 
-import { pickNextServer, resetRotation } from '../../../../problems/server-rotation.ts'
+import { pickNextServer, resetRotation } from '../../../../protocols/problems/server-rotation.ts'
 import { resumeGroups } from '../coordinators/groups.ts'
 import { loadCoordinator } from '../coordinators/state.ts'
 import { resumeTransactions } from '../coordinators/transactions.ts'

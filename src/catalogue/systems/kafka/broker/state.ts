@@ -1,4 +1,4 @@
-import type { ServerRotation } from '../../../../problems/server-rotation.ts'
+import type { ServerRotation } from '../../../../protocols/problems/server-rotation.ts'
 import type { Micros } from '../../../../simulator/kernel/time.ts'
 import type { Caller, Context, NodeId } from '../../../../simulator/node/context.ts'
 import type { NodeParts } from '../../../../simulator/node/definition-fields.ts'

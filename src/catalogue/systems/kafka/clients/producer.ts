@@ -1,9 +1,9 @@
-import { readUptime } from '../../../../problems/uptime.ts'
+import { readUptime } from '../../../../protocols/problems/uptime.ts'
 import {
   createThinkTimeSampler,
   type PaceOptions,
   paceShape,
-} from '../../../../problems/workloads/pace.ts'
+} from '../../../../protocols/problems/workloads/pace.ts'
 import { sortBy } from '../../../../simulator/data/collections.ts'
 import { type Micros, ms } from '../../../../simulator/kernel/time.ts'
 import type { Caller } from '../../../../simulator/node/context.ts'

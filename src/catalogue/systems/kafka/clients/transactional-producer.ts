@@ -1,9 +1,9 @@
-import { numberedIds } from '../../../../problems/node-lists.ts'
+import { numberedIds } from '../../../../protocols/problems/node-lists.ts'
 import {
   createThinkTimeSampler,
   type PaceOptions,
   paceShape,
-} from '../../../../problems/workloads/pace.ts'
+} from '../../../../protocols/problems/workloads/pace.ts'
 import type { Micros } from '../../../../simulator/kernel/time.ts'
 import * as is from '../../../../simulator/options/checks.ts'
 import { withoutUndefined } from '../../../../simulator/options/defaults.ts'

@@ -3,7 +3,7 @@
 // (KIP-966). A broker is "displaced" if a new registration removed it from an ELR but no heartbeat
 // has yet confirmed that it really restarted.
 
-import { without } from '../../../../problems/node-lists.ts'
+import { without } from '../../../../protocols/problems/node-lists.ts'
 import { equal } from '../../../../simulator/data/equal.ts'
 import { UsageError } from '../../../../simulator/kernel/errors.ts'
 import type { NodeId } from '../../../../simulator/node/context.ts'

@@ -1,7 +1,7 @@
 // The transaction coordinator: two-phase commit that logs the outcome, then writes a marker to each
 // partition.
 
-import { without } from '../../../../problems/node-lists.ts'
+import { without } from '../../../../protocols/problems/node-lists.ts'
 import { appendBatch, replyWhenCommitted } from '../broker/leader.ts'
 import {
   asLeader,

@@ -2,8 +2,8 @@
 // replicas. `rules` selects the protocol version; its `fences…` flags require matching leader
 // epochs.
 
-import { without } from '../../../../problems/node-lists.ts'
-import type { Steps } from '../../../../problems/step-model.ts'
+import { without } from '../../../../protocols/problems/node-lists.ts'
+import type { Steps } from '../../../../protocols/problems/step-model.ts'
 import { equal } from '../../../../simulator/data/equal.ts'
 import type { Rules } from '../rules.ts'
 

@@ -1,4 +1,7 @@
-import { indexById } from '../../../../problems/node-lists.ts'
+import { indexById } from '../../../../protocols/problems/node-lists.ts'
+import { getOrCreate } from '../../../../simulator/data/collections.ts'
+import { formatValue } from '../../../../simulator/data/format.ts'
+import type { NodeKind } from '../../../../simulator/node/context.ts'
 import {
   type CheckResult,
   type ConfiguredNodeView,
@@ -7,11 +10,8 @@ import {
   type Property,
   toViolationMessage,
   type WatchedNodes,
-} from '../../../../simulator/checkers/property.ts'
-import type { TraceMonitor } from '../../../../simulator/checkers/trace-monitor.ts'
-import { getOrCreate } from '../../../../simulator/data/collections.ts'
-import { formatValue } from '../../../../simulator/data/format.ts'
-import type { NodeKind } from '../../../../simulator/node/context.ts'
+} from '../../../../simulator/properties/property.ts'
+import type { TraceMonitor } from '../../../../simulator/properties/trace-monitor.ts'
 import type { KafkaBroker } from '../broker/state.ts'
 import type { KafkaController } from '../controller/state.ts'
 import type { GroupRecord } from '../coordinators/state.ts'

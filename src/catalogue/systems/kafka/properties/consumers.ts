@@ -1,11 +1,11 @@
+import { equal } from '../../../../simulator/data/equal.ts'
+import { formatValue } from '../../../../simulator/data/format.ts'
+import type { ParentState } from '../../../../simulator/node/parts/part-kind.ts'
 import {
   filterByKind,
   type NodeView,
   type WatchedNodes,
-} from '../../../../simulator/checkers/property.ts'
-import { equal } from '../../../../simulator/data/equal.ts'
-import { formatValue } from '../../../../simulator/data/format.ts'
-import type { ParentState } from '../../../../simulator/node/parts/part-kind.ts'
+} from '../../../../simulator/properties/property.ts'
 import { type KafkaConsumer, kafkaConsumer } from '../clients/consumer.ts'
 import type { Member } from '../clients/member.ts'
 import { kafkaProcessor } from '../clients/processor.ts'

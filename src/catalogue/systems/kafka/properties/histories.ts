@@ -1,19 +1,19 @@
 // Kafka properties that are checked on the clients' history of sends and polls. A record's `log` is
 // its partition.
 
-import {
-  createHistoryProperty,
-  type HistoryCheckResult,
-} from '../../../../simulator/checkers/history-property.ts'
 import { toIdentity as toComparable } from '../../../../simulator/checkers/isolation/transaction.ts'
 import {
   type ObservedRecord,
   parseLogOperations,
   type SendOrPoll,
 } from '../../../../simulator/checkers/logs/operations.ts'
-import type { Property } from '../../../../simulator/checkers/property.ts'
 import { countBy, getOrCreate } from '../../../../simulator/data/collections.ts'
 import * as is from '../../../../simulator/options/checks.ts'
+import {
+  createHistoryProperty,
+  type HistoryCheckResult,
+} from '../../../../simulator/properties/history/history-property.ts'
+import type { Property } from '../../../../simulator/properties/property.ts'
 import type { KafkaPipeline } from '../clients/processor.ts'
 import { getTopicName } from '../partitions.ts'
 

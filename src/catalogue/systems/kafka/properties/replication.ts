@@ -2,9 +2,9 @@
 // its eligible leader replicas (KIP-966). A check returns `true`, a violation message, or `null` if
 // there was nothing to check.
 
-import { alwaysWithMemory } from '../../../../simulator/checkers/always-with-memory.ts'
-import type { CheckResult, Property } from '../../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
+import { alwaysWithMemory } from '../../../../simulator/properties/always-with-memory.ts'
+import type { CheckResult, Property } from '../../../../simulator/properties/property.ts'
+import { shippedList } from '../../../../simulator/properties/shipped-list.ts'
 import type { KafkaController } from '../controller/state.ts'
 import { kafkaController } from '../kafka.ts'
 import { type Entry, findEpochEnd, type Log, read } from '../log/log.ts'

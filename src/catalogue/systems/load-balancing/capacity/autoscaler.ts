@@ -1,5 +1,5 @@
-import { withBug } from '../../../../problems/planted-bug.ts'
-import { startRequestIdRange } from '../../../../problems/request-ids.ts'
+import { withBug } from '../../../../protocols/problems/planted-bug.ts'
+import { startRequestIdRange } from '../../../../protocols/problems/request-ids.ts'
 import { sum } from '../../../../simulator/data/collections.ts'
 import { UsageError } from '../../../../simulator/kernel/errors.ts'
 import { type Micros, minutes, seconds } from '../../../../simulator/kernel/time.ts'

@@ -1,13 +1,13 @@
-import { always } from '../../../../simulator/checkers/always.ts'
-import { alwaysWithMemory } from '../../../../simulator/checkers/always-with-memory.ts'
-import { each } from '../../../../simulator/checkers/each.ts'
+import type { NodeId } from '../../../../simulator/node/context.ts'
+import * as is from '../../../../simulator/options/checks.ts'
+import { always } from '../../../../simulator/properties/always.ts'
+import { alwaysWithMemory } from '../../../../simulator/properties/always-with-memory.ts'
+import { each } from '../../../../simulator/properties/each.ts'
 import {
   createMemoryProperty,
   filterByKind,
   type Property,
-} from '../../../../simulator/checkers/property.ts'
-import type { NodeId } from '../../../../simulator/node/context.ts'
-import * as is from '../../../../simulator/options/checks.ts'
+} from '../../../../simulator/properties/property.ts'
 import { balancer } from '../balancer.ts'
 import { type Autoscaler, autoscaler } from './autoscaler.ts'
 

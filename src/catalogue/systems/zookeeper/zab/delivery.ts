@@ -1,4 +1,4 @@
-import { type Applied, applyOnce, evaluateQuery } from '../../../../problems/sessions.ts'
+import { type Applied, applyOnce, evaluateQuery } from '../../../../protocols/problems/sessions.ts'
 import type { Ctx } from './context.ts'
 import { isAfter, logLength, type Transaction, transactionAt, type Zxid } from './history.ts'
 import { isSnapshotDue } from './snapshots.ts'

@@ -1,4 +1,4 @@
-import type { LoggedCommand, Replica } from '../../../../problems/sessions.ts'
+import type { LoggedCommand, Replica } from '../../../../protocols/problems/sessions.ts'
 
 /**
  * A transaction id: the epoch of the proposing leader, and a counter within that epoch that starts

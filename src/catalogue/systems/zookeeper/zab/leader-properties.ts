@@ -1,8 +1,8 @@
 // Zab's properties about leaders' histories, named as in its TLA+ specification.
 
-import { alwaysWithMemory } from '../../../../simulator/checkers/always-with-memory.ts'
-import type { Property } from '../../../../simulator/checkers/property.ts'
 import type { NodeId } from '../../../../simulator/node/context.ts'
+import { alwaysWithMemory } from '../../../../simulator/properties/always-with-memory.ts'
+import type { Property } from '../../../../simulator/properties/property.ts'
 import { createDeliveryProperty, formatZxid, isEstablished } from './delivery-observer.ts'
 import { isSameZxid, logLength, type Zxid, zxidAt } from './history.ts'
 import type { ZabServer } from './state.ts'

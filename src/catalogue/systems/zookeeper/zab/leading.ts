@@ -2,8 +2,8 @@
 // (connected follower), `sent` is the leader's history length when it sent NEWLEADER, and
 // `acknowledged` the length that the learner has logged.
 
-import { addOnce, without } from '../../../../problems/node-lists.ts'
-import type { LogRequest } from '../../../../problems/replicated-log.ts'
+import { addOnce, without } from '../../../../protocols/problems/node-lists.ts'
+import type { LogRequest } from '../../../../protocols/problems/replicated-log.ts'
 import { type Ctx, type Handlers, isQuorum } from './context.ts'
 import { deliver } from './delivery.ts'
 import {

@@ -1,4 +1,4 @@
-import type { LogRequest, LogResponse } from '../../../../problems/replicated-log.ts'
+import type { LogRequest, LogResponse } from '../../../../protocols/problems/replicated-log.ts'
 import type { Disconnected } from '../../../../simulator/node/connection.ts'
 import type { MessagesByType, NodeId } from '../../../../simulator/node/context.ts'
 import type { Snapshot, Transaction, Zxid } from './history.ts'

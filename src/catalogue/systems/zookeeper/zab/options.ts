@@ -1,5 +1,8 @@
-import { keyValueStore } from '../../../../problems/machines/key-value-store.ts'
-import { checkStateMachine, type StateMachine } from '../../../../problems/state-machine.ts'
+import { keyValueStore } from '../../../../protocols/problems/machines/key-value-store.ts'
+import {
+  checkStateMachine,
+  type StateMachine,
+} from '../../../../protocols/problems/state-machine.ts'
 import { type Micros, ms, seconds } from '../../../../simulator/kernel/time.ts'
 import * as is from '../../../../simulator/options/checks.ts'
 import { selectRules, type ZabBug } from './bugs.ts'

@@ -1,13 +1,13 @@
 // The safety and liveness properties of Zab. A check returns `true` or a violation message. `by` is
 // the server on which something was first observed.
 
-import { isSameEntry } from '../../../../problems/replicated-log.ts'
-import { alwaysWithMemory } from '../../../../simulator/checkers/always-with-memory.ts'
-import { type EventuallyOptions, eventually } from '../../../../simulator/checkers/eventually.ts'
-import { isHealthy, listMissingFollowers } from '../../../../simulator/checkers/healthy-nodes.ts'
-import type { NodeView, Property } from '../../../../simulator/checkers/property.ts'
-import { shippedList } from '../../../../simulator/checkers/shipped-list.ts'
+import { isSameEntry } from '../../../../protocols/problems/replicated-log.ts'
 import type { NodeId } from '../../../../simulator/node/context.ts'
+import { alwaysWithMemory } from '../../../../simulator/properties/always-with-memory.ts'
+import { type EventuallyOptions, eventually } from '../../../../simulator/properties/eventually.ts'
+import { isHealthy, listMissingFollowers } from '../../../../simulator/properties/healthy-nodes.ts'
+import type { NodeView, Property } from '../../../../simulator/properties/property.ts'
+import { shippedList } from '../../../../simulator/properties/shipped-list.ts'
 import { createDeliveryProperty, formatZxid, isEstablished } from './delivery-observer.ts'
 import { isSameZxid, logLength, type Transaction, type Zxid, zxidAt } from './history.ts'
 import {

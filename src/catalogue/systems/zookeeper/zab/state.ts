@@ -1,4 +1,4 @@
-import type { Replica } from '../../../../problems/sessions.ts'
+import type { Replica } from '../../../../protocols/problems/sessions.ts'
 import type { Caller, Connection, NodeId } from '../../../../simulator/node/context.ts'
 import type { Prefix, Snapshot, Transaction } from './history.ts'
 import type { Vote } from './messages.ts'

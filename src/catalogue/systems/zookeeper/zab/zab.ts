@@ -1,6 +1,6 @@
 // The Zab server: routes each message and timer to its handler. `state.ts` documents the fields.
 
-import { logService, newReplica } from '../../../../problems/sessions.ts'
+import { logService, newReplica } from '../../../../protocols/problems/sessions.ts'
 import { defineNode } from '../../../../simulator/node/define-node.ts'
 import { withParsedOptions } from '../../../../simulator/node/parsed-options.ts'
 import { withService } from '../../../../simulator/node/service.ts'

@@ -1,4 +1,4 @@
-import type { CheckResult } from '../../../../../simulator/checkers/property.ts'
+import type { CheckResult } from '../../../../../simulator/properties/property.ts'
 import type { KafkaBroker } from '../../broker/state.ts'
 import type { Entry } from '../../log/log.ts'
 import type { Header, Request, Response } from '../../requests.ts'

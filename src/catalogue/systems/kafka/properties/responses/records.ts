@@ -1,6 +1,6 @@
-import type { CheckResult } from '../../../../../simulator/checkers/property.ts'
 import { appendTo, getOrCreate } from '../../../../../simulator/data/collections.ts'
 import { equal } from '../../../../../simulator/data/equal.ts'
+import type { CheckResult } from '../../../../../simulator/properties/property.ts'
 import type { Entry, ProducerStamp } from '../../log/log.ts'
 import type { Messages } from '../../messages.ts'
 import { getTopicSettings, type Settings } from '../../options.ts'

@@ -2,7 +2,7 @@
 // transactions and groups from committed entries alone, so a response that is early, stale or wrong
 // is a violation when it is sent, even if it is lost or the entry is committed a moment later.
 
-import type { CheckResult, WatchedNodes } from '../../../../../simulator/checkers/property.ts'
+import type { CheckResult, WatchedNodes } from '../../../../../simulator/properties/property.ts'
 import type { KafkaBroker } from '../../broker/state.ts'
 import { anyBroker } from '../../clients/calls.ts'
 import type { Message } from '../../messages.ts'

@@ -1,5 +1,5 @@
-import type { CheckResult } from '../../../../../simulator/checkers/property.ts'
 import { appendTo } from '../../../../../simulator/data/collections.ts'
+import type { CheckResult } from '../../../../../simulator/properties/property.ts'
 import type { Transaction } from '../../coordinators/state.ts'
 import type { Entry } from '../../log/log.ts'
 import type { Messages } from '../../messages.ts'

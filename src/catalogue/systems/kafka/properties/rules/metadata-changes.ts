@@ -2,9 +2,9 @@
 // KIP-966. ISR is a partition's set of in-sync replicas, and ELR its eligible leader replicas. The
 // checker shares no decision with the controller, so that it does not share its bugs.
 
-import { without } from '../../../../../problems/node-lists.ts'
-import type { CheckResult, NodeView } from '../../../../../simulator/checkers/property.ts'
+import { without } from '../../../../../protocols/problems/node-lists.ts'
 import { equal } from '../../../../../simulator/data/equal.ts'
+import type { CheckResult, NodeView } from '../../../../../simulator/properties/property.ts'
 import type { KafkaBroker } from '../../broker/state.ts'
 import { kafkaBroker, kafkaController } from '../../kafka.ts'
 import type { Entry } from '../../log/log.ts'

@@ -3,7 +3,7 @@ import {
   filterByKind,
   type NodeView,
   type WatchedNodes,
-} from '../../../../../simulator/checkers/property.ts'
+} from '../../../../../simulator/properties/property.ts'
 import type { ActiveController, KafkaController } from '../../controller/state.ts'
 import { kafkaController } from '../../kafka.ts'
 import { getEndPosition, type Position } from '../../log/log.ts'

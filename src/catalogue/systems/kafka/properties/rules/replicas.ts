@@ -1,8 +1,8 @@
 // Checks each step of a partition's leader and followers. A broken rule shows here at once, whereas
 // it takes further faults to lose a record. ISR is the set of in-sync replicas.
 
-import type { CheckResult } from '../../../../../simulator/checkers/property.ts'
 import { equal } from '../../../../../simulator/data/equal.ts'
+import type { CheckResult } from '../../../../../simulator/properties/property.ts'
 import type { Follower, Leader, Replica } from '../../broker/state.ts'
 import { type Entry, getLastEpoch } from '../../log/log.ts'
 import type { PartitionLog } from '../../log/partition-log.ts'

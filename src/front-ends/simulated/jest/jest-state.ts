@@ -1,0 +1,76 @@
+// What `simulated()` knows of Jest. The environment supplies it, so nothing here loads Jest.
+
+import type { FailureRecord } from '../../../failures/replay/failure-record.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
+import type { RunningTest } from '../scheduling/running-test.ts'
+import { missingPresetMessage } from './entry-loader.ts'
+
+/** One call of `simulated`. `name` selects its test on the command line. */
+export interface CallName {
+  readonly file: string
+  readonly name: string
+  readonly title: string
+  /** Set if other tests of the file have the same title. */
+  readonly sameTitle: FailureRecord['sameTitle']
+}
+
+/** @param tests Those of the test's file, in the order of their declarations. */
+export function locateAmongSameTitles<Test>(
+  test: Test,
+  tests: readonly Test[],
+  getTitle: (test: Test) => string,
+): CallName['sameTitle'] {
+  const title = getTitle(test)
+  const same = tests.filter((other) => getTitle(other) === title)
+  return same.length > 1 ? { position: same.indexOf(test) + 1, count: same.length } : undefined
+}
+
+/** Numbers the calls of `simulated` in one test, from the second on. */
+export function formatCallTitle(testTitle: string, count: number): string {
+  return count > 1 ? `${testTitle} (${count})` : testTitle
+}
+
+/** A test of a file that has ended, whether or not it has run. */
+export interface DeclaredTest extends Pick<CallName, 'name' | 'title'> {
+  readonly hasPassed: boolean
+  /** Whether it has called `simulated`. A concurrent test may have. */
+  readonly hasCalled: boolean
+}
+
+/** One run of a test file, under any test runner. */
+export interface TestFile {
+  readonly path: string
+  /** `check` gets `null` if the tests are unknown. Its error fails the file. */
+  onEnd(check: (tests: readonly DeclaredTest[] | null) => void): void
+}
+
+/** A file under vitest or Jest, which say when a test ends. */
+export interface RunnerFile extends TestFile {
+  /** Calls `check` after the current test and its hooks, if they have passed. Its error fails the test. */
+  onTestPassed(check: () => void): void
+}
+
+/** The test file that Jest is running. */
+export interface JestFile extends RunnerFile {
+  readonly hasV8Coverage: boolean
+  readonly sandbox: typeof globalThis
+  /** Returns the test file's own copy of a module. */
+  require(path: string): unknown
+  /** Returns `null` if the current test is unknown, as among concurrent tests. */
+  nameCurrentCall(): CallName | null
+  /** Also wraps what has replaced a global since the last call, such as fake timers. */
+  wrapGlobals(): void
+  listRunningTests(): RunningTest[]
+}
+
+/** `undefined` outside Jest. */
+export let jestFile: JestFile | undefined
+
+export function setJestFile(file: JestFile | undefined): void {
+  jestFile = file
+}
+
+/** @throws UsageError if Jest has loaded this module in its sandbox, where `process` is a copy. */
+export function refuseJestSandbox(): void {
+  if (Symbol.for('jest-native-promise') in globalThis) throw new UsageError(missingPresetMessage)
+}

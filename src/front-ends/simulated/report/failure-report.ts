@@ -1,0 +1,344 @@
+// Announces, saves, shrinks and explains the failure of an inline test (a `simulated()` call), and
+// builds the error that it rejects with.
+
+import { format } from 'node:util'
+import { listSections } from '../../../failures/explain/explanation-text.ts'
+import { createRecordFromExplanation } from '../../../failures/recording/create-failure-record.ts'
+import { recordRun } from '../../../failures/recording/recording.ts'
+import { RunCache } from '../../../failures/shrink/run-cache.ts'
+import { shortenRunawayLoop } from '../../../failures/shrink/runaway-loop.ts'
+import { supportsSteps } from '../../../failures/steps/step.ts'
+import { restrictToProperty } from '../../../failures/trials/trial-runner.ts'
+import type { CredentialFilter } from '../../../platform/credentials/credential-filter.ts'
+import { copyError, isError } from '../../../platform/credentials/data-texts.ts'
+import { formatExplanationHints } from '../../../platform/runner/reports/budgeted-explanation.ts'
+import { readVariables } from '../../../real-code/inline/report/closure-state.ts'
+import { copyFields } from '../../../real-code/inline/report/field-copies.ts'
+import {
+  describeIdleWait,
+  getIdleTime,
+  idleWait,
+} from '../../../real-code/inline/report/idle-wait.ts'
+import {
+  identifyAwait,
+  isWaitingForImport,
+  listPendingAwaits,
+  trackAwaits,
+} from '../../../real-code/inline/report/pending-awaits.ts'
+import { type OutputLine, terminationName } from '../../../real-code/inline/run/run-state.ts'
+import { testNodeName } from '../../../real-code/inline/run/test-run.ts'
+import { listUserAndPackageFrames, withDeepStacks } from '../../../real-code/inline/stack-frames.ts'
+import { equal } from '../../../simulator/data/equal.ts'
+import { applyLevels, formatDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
+import { UsageError } from '../../../simulator/kernel/errors.ts'
+import { prepareReport } from '../../../simulator/kernel/report-runs.ts'
+import { parseFrames } from '../../../simulator/kernel/stack-frames.ts'
+import { formatTime } from '../../../simulator/kernel/time.ts'
+import { noCrash } from '../../../simulator/simulation/properties/property-checker.ts'
+import type { Plan } from '../../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
+import { simulate } from '../../../simulator/simulation/simulate.ts'
+import type { Run } from '../../../simulator/simulation/simulation.ts'
+import { addHiddenValuesNote } from '../../../simulator/trace/credentials.ts'
+import { conformanceErrorName, findings } from '../../../simulator/trace/violation-text.ts'
+import type { ReportOptions } from '../../testing/failure-options.ts'
+import { FailurePublisher } from '../../testing/failure-publisher.ts'
+import { type OuterProperty, unsavedNote } from '../generated/outer-property.ts'
+import type { InlineScenario } from '../inline-scenario.ts'
+import { jestFile } from '../jest/jest-state.ts'
+import { describeFailingFaults, type FailingTrial } from '../known/failing-faults.ts'
+import type { FailureFiles } from '../saved/failure-files.ts'
+import { formatReplayAdvice } from '../saved/replay-advice.ts'
+import { describeLongerWait } from './longer-wait.ts'
+import { selectOutput } from './output-selection.ts'
+import { addMethods, formatStepAdvice } from './step-advice.ts'
+import { findOverrun, type Overrun } from './time-limit.ts'
+
+/** Keeps the report of a stack overflow short. */
+const printedFramesMax = 100
+
+/** After a longer timeline, the opening of a suite's report has scrolled away, and is repeated. */
+const stepsPerScreen = 20
+
+/** A failing run, and how to report it. */
+interface FoundFailure {
+  readonly run: Run
+  /** A sentence that says which run failed. */
+  readonly origin: string
+  /** Whether to save it in the corpus. */
+  readonly shouldSave: boolean
+  /** Whether its plan is reported without further shrinking. */
+  readonly keepsPlan: boolean | undefined
+  /** The options of the test's search, as source code; `null` if the report needs no token. */
+  readonly searchOptions: string | null
+  readonly options: ReportOptions
+  readonly outerProperty: OuterProperty | undefined
+  /** With `keepGoing`: the systematic runs with this failure, once all have run. */
+  readonly failingTrials: readonly FailingTrial[] | undefined
+}
+
+interface AnnouncedFailure extends FoundFailure {
+  readonly overrun: Overrun | null
+  readonly publisher: FailurePublisher
+  /** For a hang: the awaits that identify it. */
+  readonly requiredAwaits: readonly string[]
+  /** Whether the place of a call identifies the failure, as for an uncaught timeout. */
+  readonly needsCallStacks: boolean
+  /** Whether the run ends with a wait that the report does not describe. */
+  readonly skipsIdleWait: boolean
+}
+
+/**
+ * Announces and saves a failing run, and returns a function that shrinks it and creates its error.
+ * If the user's code threw, it is that error, so that the test runner shows its diff and source
+ * line. Its message ends with the explanation, and it has the failing run's `seed` and `hash`.
+ * @throws UsageError if the test waits for an import.
+ */
+export function beginReport(
+  inline: InlineScenario,
+  files: FailureFiles,
+  found: FoundFailure,
+): () => Error {
+  const run = found.keepsPlan ? found.run : shortenRunawayLoop(inline.scenario, found.run)
+  const overrun = findOverrun(inline, run)
+  const shouldSave = found.shouldSave && !overrun?.isLimitTooLow
+  const announced = withDiagnosticRuns(inline, run, () =>
+    announce(inline, files, { ...found, run, shouldSave }, overrun),
+  )
+  return () =>
+    withDiagnosticRuns(inline, run, () => createError(inline, files, announced, found.run.hash))
+}
+
+/** Within `body`, runs capture stack traces. Their other settings are restored after it. */
+function withDiagnosticRuns<Result>(
+  inline: InlineScenario,
+  { violations }: Run,
+  body: () => Result,
+): Result {
+  const { stackTraces, exposesValues, keepsOutput, requiredAwaits } = inline
+  inline.stackTraces = 'all'
+  const stopTracking = violations[0]!.property === terminationName ? trackAwaits() : null
+  try {
+    return prepareReport(() => withDeepStacks(body))
+  } finally {
+    stopTracking?.()
+    idleWait.since = Infinity
+    Object.assign(inline, { stackTraces, exposesValues, keepsOutput, requiredAwaits })
+  }
+}
+
+function announce(
+  inline: InlineScenario,
+  files: FailureFiles,
+  found: FoundFailure,
+  overrun: Overrun | null,
+): AnnouncedFailure {
+  const { run, origin, shouldSave, outerProperty } = found
+  const { scenario } = inline
+  const { property } = run.violations[0]!
+  const cache = new RunCache(scenario, property)
+  const publisher = new FailurePublisher(scenario, cache)
+  inline.keepsOutput = true
+  const recorded = publisher.recordFailure(run.plan, property, files.source)
+  const { state } = inline.latestRun
+  publisher.filter.addPublicNames(scenario, files.name, files.testFile)
+  learnFromLatestRun(inline, publisher.filter)
+  if (isWaitingForImport(state))
+    throw new UsageError(
+      'The test waits for an import(), which needs real I/O. Import the module before simulated().',
+    )
+  // Background loops are at some await too, but have not been there for long.
+  const requiredAwaits = listPendingAwaits(state)
+    .filter(({ node, since }) => node === testNodeName || since < run.endedAt / 2)
+    .map(identifyAwait)
+  const needsCallStacks =
+    Object(state.failure?.error).name !== 'InvariantError' &&
+    cache.get(run.plan).run.violations[0]!.origin !== run.violations[0]!.origin
+  const corpus = (shouldSave && files.corpus) || undefined
+  const finding = findings.get(Object(state.failure?.error))
+  // A property of fast-check fails again for each input that it tries while it shrinks.
+  if (!outerProperty) publisher.announce(recorded, origin, corpus, finding?.text)
+  const skipsIdleWait = !found.options.full && getIdleTime(state) < Infinity
+  return { ...found, overrun, publisher, requiredAwaits, needsCallStacks, skipsIdleWait }
+}
+
+/** The fields, variables and output of async nodes are not in the events of a run. */
+function learnFromLatestRun({ latestRun }: InlineScenario, filter: CredentialFilter): void {
+  const { state, incarnations, declarations } = latestRun
+  const fields = filter.collect(() =>
+    Array.from(incarnations.values(), (node) => [
+      copyFields(node.result?.value),
+      copyFields(readVariables(node, declarations.get(node.name))),
+    ]),
+  )
+  filter.learn([fields, state.output, state.failure?.error])
+}
+
+function createError(
+  inline: InlineScenario,
+  files: FailureFiles,
+  failure: AnnouncedFailure,
+  hash: string,
+): Error {
+  const { run, origin, shouldSave, options, outerProperty, overrun, publisher } = failure
+  const { filter } = publisher
+  const { budget, full = false } = options
+  const { property } = run.violations[0]!
+  const scenario = restrictToProperty(inline.scenario, property)
+  inline.requiredAwaits = failure.requiredAwaits
+  inline.stackTraces = failure.needsCallStacks ? 'all' : 'invariants'
+  if (supportsSteps(scenario, run.violations[0])) inline.timerModels.learn(scenario, run.plan)
+  const explanation = publisher.shrink(scenario, run.plan, property, {
+    budget,
+    isShrunk: failure.keepsPlan,
+    annotatePlan(plan) {
+      if (failure.skipsIdleWait) {
+        simulate(scenario, { plan })
+        idleWait.since = getIdleTime(inline.latestRun.state)
+      }
+      return describeAfterRun(inline, scenario, plan)
+    },
+  })
+  inline.stackTraces = 'all'
+  inline.exposesValues = true
+  inline.keepsOutput = true
+  const recording = recordRun(scenario, explanation.plan)
+  const { state, control, fakes } = inline.latestRun
+  // A refusal is a usage error, such as real I/O. It takes precedence over the failure.
+  if (inline.refusal !== null) {
+    publisher.discard()
+    return filter.hideInError(inline.refusal)
+  }
+  const isSuite = Object(state.failure?.error).name === conformanceErrorName
+  learnFromLatestRun(inline, filter)
+
+  const [stuckAt] = parseFrames(
+    listPendingAwaits(state).find(({ node }) => node === testNodeName)?.frame,
+  )
+  const located = addMethods(inline, scenario, explanation, full)
+  const summaryData = {
+    ...explanation.overview,
+    steps: located.steps,
+    introduction: [
+      ...(isSuite ? [] : (state.describeFaults?.() ?? [])),
+      ...describeIdleWait(),
+      ...describeLongerWait(inline, scenario, explanation, state),
+      ...(explanation.overview.introduction ?? []),
+    ],
+    ...(property === terminationName && {
+      headline: overrun ? 'The test runs out of time' : 'The test does not finish',
+      source: stuckAt?.location ?? null,
+    }),
+  }
+  const thrown = property === noCrash.name ? state.failure : null
+  const { violation } = explanation
+  const error =
+    thrown === null
+      ? Object.assign(
+          new Error(property === terminationName ? violation.message.split('\n')[0] : ''),
+          {
+            stack: violation.stack ?? '',
+          },
+        )
+      : toError(thrown.error)
+  // An error's own message comes first, for the test runner, so the summary does not repeat it.
+  const overview = {
+    ...summaryData,
+    ...(error.message !== '' && { message: '' }),
+  }
+  const evidence = thrown === null ? explanation.evidence : []
+  const [summary, ...details] = listSections({ ...explanation, overview, evidence }, full)
+  const frames =
+    property === terminationName
+      ? listPendingAwaits(state).map(({ frame }) => frame)
+      : listUserAndPackageFrames(error).slice(0, printedFramesMax)
+  const { failingTrials } = failure
+  const faultList =
+    (failingTrials !== undefined || state.knownFailures.size > 0) &&
+    describeFailingFaults(failingTrials ?? [], control.faultLog.entries)
+  // A failure that is shrunk once more keeps its first original.
+  const record = { ...createRecordFromExplanation(explanation, files.source), ...files.source }
+  const pageKey = `${files.reportKey} ${record.property} ${record.plan.seed} ${record.hash}`
+  const page = {
+    scenario,
+    explanation: { ...explanation, overview: summaryData },
+    recording,
+    name: outerProperty?.reportName ?? files.name,
+    key: outerProperty?.sharePageKey(pageKey) ?? pageKey,
+    userFiles: [files.testFile, ...(stuckAt ? [stuckAt.path] : [])],
+    notLive: 'An inline test runs only in its test runner.',
+  }
+  const prose = [
+    error.message,
+    overrun?.advice ?? '',
+    summary!,
+    origin,
+    ...details,
+    faultList || '',
+  ]
+  const { paragraphs, saved, problems, isStorable, link } = publisher.publish(record, page, prose)
+  printOutput(full ? state.output : selectOutput(state.output!, explanation, isSuite), filter)
+  const replayAdvice = formatReplayAdvice(record, {
+    scenario,
+    seed: run.plan.seed,
+    searchOptions: isStorable ? failure.searchOptions : null,
+    hasTitle: files.hasTitle,
+    savedPath: saved?.path,
+  })
+  const notes = [
+    ...filter.hide([...describeLikelyCauses(scenario, run), ...fakes.usage.advice]),
+    ...formatExplanationHints(explanation, options, 'options'),
+    ...(shouldSave && outerProperty ? [unsavedNote] : []),
+    ...problems,
+    ...replayAdvice,
+    formatStepAdvice(located, {
+      files,
+      explanation,
+      replayAdvice,
+      isRepeatable: budget === undefined && failingTrials === undefined,
+    }),
+    link,
+  ]
+  const finding = findings.get(Object(state.failure?.error))
+  const isRepeated = finding !== undefined && overview.steps.length > stepsPerScreen
+  const recap =
+    isRepeated && filter.hide(`In short, '${finding.property}' is violated.\n${finding.text}`)
+  const message = addHiddenValuesNote(
+    [...paragraphs, notes.join('\n'), recap].filter(Boolean).join('\n\n'),
+  )
+  const stack = [`${error.name}: ${message}`, ...frames].join('\n')
+  return Object.assign(filter.hide(error), { message, stack, seed: run.plan.seed, hash })
+}
+
+/** These warnings must reach reporters that show only the error. */
+function describeLikelyCauses(scenario: Scenario, { diagnostics = [] }: Run): string[] {
+  const codes = ['unsimulated-database', 'unshared-localhost', 'shared-with-fake']
+  const causes = diagnostics.filter(({ code }) => codes.includes(code))
+  return applyLevels(causes, scenario.diagnostics).map(formatDiagnostic)
+}
+
+/** A command may print what it has stored in its run. */
+function describeAfterRun({ workload }: InlineScenario, scenario: Scenario, plan: Plan): Plan {
+  const stored = plan.operations[testNodeName]
+  const described = stored && workload?.describeAfterRun(stored, () => simulate(scenario, { plan }))
+  return described === undefined || equal(described, stored)
+    ? plan
+    : { ...plan, operations: { ...plan.operations, [testNodeName]: described } }
+}
+
+/** Returns an error that can be modified. */
+function toError(thrown: unknown): Error {
+  if (!isError(thrown))
+    return new Error(`The test threw ${format('%o', thrown)}`, { cause: thrown })
+  const copy = copyError(thrown)
+  // Jest replaces a message that `node:assert` has generated.
+  if (jestFile && 'generatedMessage' in copy) copy.generatedMessage = false
+  return copy
+}
+
+/** Prints what the nodes printed in one run, with virtual times. */
+export function printOutput(lines: readonly OutputLine[] | null, filter: CredentialFilter): void {
+  if (lines === null || lines.length === 0) return
+  const labelled = lines.map(({ at, node, text }) => `[${formatTime(at)} ${node}] ${text}`)
+  console.log(filter.hide(labelled).join('\n'))
+}

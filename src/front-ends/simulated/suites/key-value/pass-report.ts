@@ -1,0 +1,107 @@
+// What a pass of the key-value suite has tried and left out.
+
+import { joinPhrases } from '../../../../failures/explain/event-text.ts'
+import { sumBy } from '../../../../simulator/data/collections.ts'
+import type { Diagnostic } from '../../../../simulator/kernel/diagnostics.ts'
+import { pluralize } from '../../../../simulator/kernel/number-format.ts'
+import { formatTime } from '../../../../simulator/kernel/time.ts'
+import type { Run } from '../../../../simulator/simulation/simulation.ts'
+import { describeOpenRequests } from '../hanging-requests.ts'
+import { countChanges, getMembersCoverage, hasHadPeerMessages, listOmissions } from './omissions.ts'
+import type { Suite } from './settings.ts'
+
+/** The labels under which a run counts what it has seen. */
+export const runNotes = {
+  takeover: 'a follower acknowledges a write',
+  noTakeover: 'no follower acknowledges a write',
+  timelyStart: 'the store has started in time',
+  slowStart: 'the store has started slowly',
+  skipped: 'a fault has preceded the end of setup',
+  skippedServers: 'a server has answered no final read of a key',
+} as const
+
+const hasNote = ({ stats }: Run, label: string) => label in stats.notes
+
+/**
+ * @param allRuns Those of the seeds.
+ * @param tried What `listTried` has returned in any run.
+ * @param faults The episodes and profiles that apply to the store.
+ */
+export function describePass(
+  allRuns: readonly Run[],
+  tried: ReadonlySet<string>,
+  suite: Suite,
+  faults: readonly string[],
+  roughRunCount = 0,
+): string {
+  const { consistency } = suite
+  const runs = allRuns.filter((run) => !hasNote(run, runNotes.skipped))
+  if (runs.length === 0) return 'Nothing was tested, because setup took too long.'
+  const listDrawn = (name: string) => [
+    ...new Set(runs.map(({ plan }) => String(plan.parameters![name]))),
+  ]
+  const undrawn = [...new Set(faults)].filter((name) => !tried.has(name))
+  const answered = sumBy(
+    runs,
+    ({ history }) => history.filter(({ outcome }) => outcome === 'ok').length,
+  )
+  return [
+    `${runs.length > 1 ? 'The store' : 'A single run'} passes as '${consistency}': ${pluralize(runs.length, 'seed')} with ${joinPhrases(listDrawn('servers').sort())} servers, ${pluralize(answered, 'successful request')}${roughRunCount > 0 ? `, and ${pluralize(roughRunCount, 'rough run')}` : ''}.`,
+    describeOpenRequests(tried, suite.tolerates),
+    ...describeChangeCount(tried),
+    `Not tried: ${joinPhrases(listOmissions(tried, suite))}.`,
+    ...(runs.some((run) => hasNote(run, runNotes.skippedServers))
+      ? ['Not compared: the copies of the servers that answered no read of a key.']
+      : []),
+    ...(getMembersCoverage(tried) === 'some'
+      ? ['Not compared: the members at servers that reported none, or after an unfinished change.']
+      : []),
+    ...(undrawn.length > 0 ? [`No run was spent on: ${undrawn.join(', ')}.`] : []),
+  ].join('\n')
+}
+
+function describeChangeCount(tried: ReadonlySet<string>): string[] {
+  const { completed, open } = countChanges(tried)
+  if (completed + open === 0) return []
+  return [
+    `Changes of membership: ${completed} completed${open > 0 ? `, and ${open} never did` : ''}.`,
+  ]
+}
+
+/** Lists what leaves the test undecided. */
+export function listPassErrors(tried: ReadonlySet<string>, { adapter }: Suite): Diagnostic[] {
+  if (adapter.members === undefined || getMembersCoverage(tried) !== 'none') return []
+  const message =
+    "no server ever reported its members, so none were checked. Check that the adapter's members returns, and that changes of membership complete."
+  return [{ code: 'not-exercised', case: 'idle-input', subject: 'members', message }]
+}
+
+/** Lists the signs that the faults have missed the store. */
+export function listPassWarnings(
+  runs: readonly Run[],
+  tried: ReadonlySet<string>,
+  { timeout }: Suite,
+): Diagnostic[] {
+  const { completed, open } = countChanges(tried)
+  const has = (label: string) => runs.some((run) => hasNote(run, label))
+  const timeoutAdvice = `set the option timeout, now ${formatTime(timeout)}, to its longest election timeout`
+  const messages = {
+    replication:
+      !hasHadPeerMessages(tried) &&
+      'no server sent data to another, so faults of the network between them tested nothing.',
+    takeover:
+      has(runNotes.noTakeover) &&
+      !has(runNotes.takeover) &&
+      `no other server acknowledged a write while the leader was cut off or paused, so no failover was tested. If the store has failover, ${timeoutAdvice}. To demand it, pass tolerates: { permanent: ['crash'] }.`,
+    timeout:
+      has(runNotes.slowStart) &&
+      !has(runNotes.timelyStart) &&
+      `the store always took many timeouts to accept its first write, so the faults may have been too short for it. If so, ${timeoutAdvice}.`,
+    membership:
+      open > completed &&
+      `${open} of ${completed + open} changes of membership never completed, although they were repeated without faults. A run makes no change after such a one, so little was tested. Check that addServer and removeServer also return if the change is already made, or raise the option deadline.`,
+  }
+  return Object.entries(messages).flatMap(([subject, message]): Diagnostic[] =>
+    message ? [{ code: 'not-exercised', subject, message }] : [],
+  )
+}

@@ -1,0 +1,156 @@
+/**
+ * Decides which saved failures a test replays.
+ *
+ * A saved failure names its scenario by file, but a test has only the scenario object. To avoid
+ * skipping a failure silently, it is excluded only if there is evidence that it belongs to another
+ * scenario. Without evidence either way, it is replayed tentatively and counts only if it
+ * reproduces.
+ */
+import { existsSync, realpathSync } from 'node:fs'
+import { dirname, join, relative, resolve, sep } from 'node:path'
+import {
+  corpusSubfolder,
+  readCorpus,
+  type SavedFailure,
+  type UnreadableFile,
+} from '../../platform/corpus/corpus.ts'
+import { formatTestCommand, readDebuggedFailure } from '../../platform/corpus/inline-failure.ts'
+import {
+  findScenarioFile,
+  formatPath,
+  isFolder,
+  projectFolder,
+} from '../../platform/corpus/project.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { findExportedScenarios } from './exported-scenarios.ts'
+import { readDefinition, type ScenarioLocation } from './scenario-file.ts'
+
+/** A saved failure that belongs, or may belong, to the scenario under test. */
+export interface SelectedFailure extends SavedFailure {
+  /** False if the failure may belong to another scenario and is replayed tentatively. */
+  readonly isCertain: boolean
+  /** Set if the environment names it, for a debugger. */
+  readonly isRequested?: true
+  /** Whether the scenario file that it names has gone. */
+  readonly isOrphaned: boolean
+  /** The default export of that file if it is loaded, and otherwise the test's whole scenario. */
+  readonly declared: Scenario
+}
+
+interface Selection {
+  readonly saved: readonly SelectedFailure[]
+  readonly unreadable: readonly UnreadableFile[]
+}
+
+/**
+ * The saved failures to replay for a scenario.
+ * @param location where the scenario is defined: `file` is the user's option as written, `paths`
+ *   the real paths of the files known to export it, and `name` its name on the command line and in
+ *   saved failures
+ * @param corpus the folder of saved failures, if the user named one
+ */
+export function selectSavedFailures(
+  scenario: Scenario,
+  location: ScenarioLocation,
+  corpus: string | false | undefined,
+): Selection {
+  const saved: SelectedFailure[] = []
+  const unreadable: UnreadableFile[] = []
+  const requested = readDebuggedFailure()
+  if (requested)
+    saved.push({
+      path: 'a token',
+      ...requested,
+      isCertain: false,
+      isRequested: true,
+      isOrphaned: false,
+      declared: location.declared,
+    })
+  if (corpus === false) return { saved, unreadable }
+  const allRoots = listProjectRoots(location)
+  const loaded = findExportedScenarios()
+  const { file: fileOption } = location
+  // The files that the user's `file` option resolves to, from each project root.
+  const givenPaths =
+    fileOption === undefined
+      ? []
+      : allRoots.flatMap((root) => findScenarioFile(root, fileOption) ?? [])
+  // All files that are taken to define this scenario.
+  const ownPaths = [...location.paths, ...givenPaths]
+
+  // Whether there is evidence that the file defines another scenario.
+  const isForeign = (path: string): boolean => {
+    const exported = loaded.get(path)
+    // A copy under another title, `{ ...scenario, title }`, still has the same `nodes` object.
+    if (exported !== undefined)
+      return (
+        ownPaths.length > 0 ||
+        (exported.title !== scenario.title && exported.nodes !== scenario.nodes)
+      )
+    const { isInline = false, title = null } = readDefinition(path) ?? {}
+    return isInline && (ownPaths.length > 0 || (title !== null && title !== scenario.title))
+  }
+
+  for (const [folder, roots] of listCorpora(allRoots, corpus)) {
+    const ownName = roots.includes(realpathSync(projectFolder())) ? location.name : null
+    const classify = (name: string) => {
+      const paths = roots.flatMap((root) => findScenarioFile(root, name) ?? [])
+      const own = paths.find((path) => ownPaths.includes(path))
+      const isCertain = own !== undefined || name === ownName
+      const path = own ?? paths[0]
+      return { path, isCertain, isSelected: isCertain || path === undefined || !isForeign(path) }
+    }
+    const contents = readCorpus(folder)
+    for (const entry of contents.saved) {
+      const { path, isCertain, isSelected } = classify(entry.failure.scenario)
+      // Inline tests have no scenario file.
+      const isOrphaned = path === undefined && formatTestCommand(entry.failure, '') === null
+      const declared = loaded.get(path ?? '') ?? location.declared
+      if (isSelected) saved.push({ ...entry, isCertain, isOrphaned, declared })
+    }
+    // An unreadable file can be attributed only by its folder, and may not be a saved failure at
+    // all.
+    for (const entry of contents.unreadable) {
+      const { path, isSelected } = classify(
+        relative(folder, dirname(entry.path)).split(sep).join('/'),
+      )
+      const isInOwnFolder =
+        ownName !== null && dirname(entry.path) === corpusSubfolder(folder, ownName)
+      if (isInOwnFolder || (isSelected && path !== undefined)) unreadable.push(entry)
+    }
+  }
+  return { saved, unreadable }
+}
+
+/** The corpus folders to read, each with the folders from which its scenario names are resolved. */
+function listCorpora(roots: readonly string[], corpus: string | undefined): Map<string, string[]> {
+  if (corpus !== undefined && existsSync(corpus)) return new Map([[corpus, [...roots]]])
+  const corpora = new Map<string, string[]>()
+  for (const root of roots) {
+    const folder = resolve(root, corpus ?? 'corpus')
+    if (isFolder(folder)) corpora.set(formatPath(folder) || '.', [root])
+  }
+  return corpora
+}
+
+/**
+ * The folders in which `lightcone run` may have saved a failure of the scenario. In a monorepo, or
+ * with `vitest --root`, the working directory of the test is not the only one.
+ */
+function listProjectRoots({ paths, test }: ScenarioLocation): string[] {
+  const files = [...paths, ...(test === undefined ? [] : [test])]
+  const folders = [projectFolder(), ...files.flatMap((path) => listAncestors(dirname(path)))]
+  return [...new Set(folders.filter(isFolder).map((folder) => realpathSync(folder)))]
+}
+
+/** A folder and its ancestors, up to the outermost with a package.json within its repository. */
+function listAncestors(start: string): string[] {
+  const ancestors: string[] = []
+  let count = 1
+  for (let folder = start; folder !== ancestors.at(-1); folder = dirname(folder)) {
+    ancestors.push(folder)
+    if (existsSync(join(folder, '.git'))) return ancestors
+    if (existsSync(join(folder, 'package.json'))) count = ancestors.length
+  }
+  return ancestors.slice(0, count)
+}

@@ -1,0 +1,197 @@
+import { basename } from 'node:path'
+import {
+  type ExplainedAssertion,
+  explainAssertion,
+} from '../../../failures/explain/explain-assertion.ts'
+import { formatSummaryBody } from '../../../failures/explain/summary/summary-text.ts'
+import { formatScript } from '../../../failures/plans/script.ts'
+import { type FailureRecord, failureFormat } from '../../../failures/replay/failure-record.ts'
+import { summarizeMessage } from '../../../failures/replay/message-summary.ts'
+import { fitsScenario } from '../../../failures/replay/original-plan.ts'
+import { restrictToProperty } from '../../../failures/trials/trial-runner.ts'
+import { createFailureSource } from '../../../platform/corpus/host.ts'
+import { withRegion } from '../../../platform/corpus/region/region.ts'
+import {
+  describeRegion,
+  describeRegionDoubt,
+  replayWhereFound,
+} from '../../../platform/corpus/region/test-replay.ts'
+import { createReplayArgument } from '../../../platform/corpus/replay-argument.ts'
+import { encodeToken } from '../../../platform/corpus/token.ts'
+import { locateSteps } from '../../../platform/runner/debugger/step-methods.ts'
+import { createSourceLocator } from '../../../platform/runner/loader/function-locations.ts'
+import { escapeForTerminal } from '../../../simulator/data/format.ts'
+import type { Diagnostic } from '../../../simulator/kernel/diagnostics.ts'
+import { getErrorMessage } from '../../../simulator/kernel/errors.ts'
+import { noCrash } from '../../../simulator/simulation/properties/property-checker.ts'
+import type { Plan } from '../../../simulator/simulation/scenario/plan.ts'
+import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
+import { contradictsFixedParameters } from '../../../simulator/simulation/scenario/swarm.ts'
+import { simulate } from '../../../simulator/simulation/simulate.ts'
+import { addHiddenValuesNote } from '../../../simulator/trace/credentials.ts'
+import { selectSavedFailures } from '../corpus-selection.ts'
+import { formatReplayCommand, placeholderFileName, savedNote } from '../explained-failure.ts'
+import { FailurePublisher, type SavedFile } from '../failure-publisher.ts'
+import { reportDiagnostics } from '../report-diagnostics.ts'
+import { formatStepNote, readRequestedStep } from '../step-debugging.ts'
+import type { AssertionOwner } from './assertion-owner.ts'
+import { type CheckContext, findFailure, type PlanResults } from './plan-runs.ts'
+import { describeOutdatedOperations } from './search-scope.ts'
+
+/** Announces the failure of an assertion before it is shrunk, and saves it in `folder`, if any. */
+export function announceAssertionFailure(
+  context: CheckContext,
+  plan: Plan,
+  { cause, found, folder }: { cause: unknown; found: string; folder: string | undefined },
+): FailurePublisher {
+  const { scenario, options } = context
+  const fails = (each: Plan) => findFailure(context, each) !== null
+  const publisher = new FailurePublisher(scenario, undefined, fails)
+  const run = publisher.loopLimit.calibrate(() => simulate(scenario, { plan, record: true }))
+  publisher.filter.learnFromRun(scenario, run)
+  publisher.filter.learn(cause)
+  const corpus = typeof options.assert === 'function' ? folder : undefined
+  const record = createFailureRecord(context, plan, cause)
+  publisher.announce({ record, message: getErrorMessage(cause) }, found, corpus)
+  return publisher
+}
+
+/** Explains and saves the failure of an assertion that no property expresses. */
+export function explainAssertionFailure(
+  context: CheckContext,
+  { counterexample, errorInstance: cause }: PlanResults,
+  found: string,
+  publisher: FailurePublisher,
+): Error {
+  const record = createFailureRecord(context, counterexample![0], cause)
+  return createAssertionError(context, publisher, record, { cause, found })
+}
+
+/** @throws Error if a plan that was saved for this `assert` function still fails it. */
+export function replayAssertionFailures(context: CheckContext): void {
+  const { scenario, location, options, owner } = context
+  const { saved } = selectSavedFailures(scenario, location, options.corpus)
+  const notes: Diagnostic[] = []
+  for (const { path, failure, isCertain } of saved) {
+    if (!failure.failsAssertion || contradictsFixedParameters(scenario, failure.plan)) continue
+    const relation = owner!.classify(failure)
+    if (relation === 'other') continue
+    const isNamed = relation === 'own' && failure.assertion !== undefined
+    if (!isCertain && !(isNamed ? fitsScenario : hasSameRun)(scenario, failure)) continue
+    const isSame = ({ cause }: { cause: unknown }) =>
+      summarizeMessage(getErrorMessage(cause)).messageDigest === failure.messageDigest
+    const { failed, region, doubt } = replayWhereFound(
+      failure,
+      () => ({ failed: findFailure(context, failure.plan) }),
+      (it) =>
+        it.failed === null ? 'no failure' : isSame(it.failed) ? 'same failure' : 'other failure',
+    )
+    if (doubt !== undefined) notes.push(describeRegionDoubt(path, doubt))
+    if (failed === null) continue
+    if (relation === 'unknown' || (relation === 'heir' && !isSame(failed))) {
+      notes.push(describeOrphan(path, failure, owner!))
+      continue
+    }
+    const found = [
+      `It is a failure that was saved before, as ${path}.`,
+      ...(region ? [describeRegion(region)] : []),
+      ...describeOutdatedOperations(options.plan, failure.plan, path),
+    ].join(' ')
+    const details = { ...failed, found, replayed: { path, isNew: false } }
+    throw withRegion(region, () =>
+      createAssertionError(context, new FailurePublisher(scenario), failure, details),
+    )
+  }
+  if (notes.length > 0) reportDiagnostics(scenario, notes)
+}
+
+function describeOrphan(path: string, failure: FailureRecord, owner: AssertionOwner): Diagnostic {
+  const test = [failure.testPath, failure.testTitle].filter(Boolean).join(' > ')
+  return {
+    code: 'orphaned-failure',
+    subject: basename(path, '.json'),
+    message: `the saved failure ${path} fails this assertion, but was saved for one of ${escapeForTerminal(test)}, which has been renamed, moved or changed. If it is this one, replace these fields in the file: ${JSON.stringify(owner.source).slice(1, -1)}`,
+  }
+}
+
+/** Recognizes the failure of a scenario whose file has moved. */
+function hasSameRun(scenario: Scenario, failure: FailureRecord): boolean {
+  return fitsScenario(scenario, failure) && computeHash(scenario, failure.plan) === failure.hash
+}
+
+function createAssertionError(
+  { scenario, location: { name: file } }: CheckContext,
+  publisher: FailurePublisher,
+  record: FailureRecord,
+  { cause, found, replayed }: { cause: unknown; found: string; replayed?: SavedFile },
+): Error {
+  const { filter } = publisher
+  const page = filter.collect(() => explain(scenario, record.plan, cause))
+  filter.learn(cause)
+  const summary = page?.explanation.overview
+  const located = locateSteps(scenario, record.plan, summary?.steps ?? [], {
+    step: readRequestedStep(),
+  })
+  const {
+    paragraphs,
+    link,
+    problems,
+    isStorable,
+    saved = replayed,
+  } = publisher.publish(record, page, [
+    [
+      `✗ The assertion fails: ${getErrorMessage(cause)}`,
+      ...(summary ? formatSummaryBody(summary) : []),
+    ].join('\n'),
+    found,
+    ['The script:', ...formatScript(scenario, record.plan).map((line) => `  ${line}`)].join('\n'),
+  ])
+  const target = saved?.path ?? createReplayArgument(encodeToken(record))
+  const text = [
+    ...paragraphs,
+    link,
+    formatStepNote(located, saved ? {} : { failure: record }),
+    saved?.isNew && savedNote,
+    ...problems,
+    isStorable &&
+      formatReplayCommand(
+        file === null ? [target, placeholderFileName] : [target],
+        file,
+        'Only this test evaluates the assertion. To list the events of its run',
+      ),
+  ]
+  return new Error(addHiddenValuesNote(text.filter(Boolean).join('\n\n')), {
+    cause: filter.hide(cause),
+  })
+}
+
+function explain(scenario: Scenario, plan: Plan, cause: unknown): ExplainedAssertion | null {
+  const locator = createSourceLocator()
+  try {
+    return explainAssertion(scenario, plan, cause, locator.locate)
+  } finally {
+    locator.close()
+  }
+}
+
+/** A run that violates no property is saved under `noCrash`, which every scenario checks. */
+function createFailureRecord(
+  { scenario, location, owner }: CheckContext,
+  plan: Plan,
+  cause: unknown,
+): FailureRecord {
+  return {
+    format: failureFormat,
+    ...createFailureSource(location.name ?? placeholderFileName),
+    property: noCrash.name,
+    plan,
+    hash: computeHash(scenario, plan),
+    failsAssertion: true,
+    ...owner?.source,
+    ...summarizeMessage(getErrorMessage(cause)),
+  }
+}
+
+function computeHash(scenario: Scenario, plan: Plan): string {
+  return simulate(restrictToProperty(scenario, noCrash.name), { plan }).hash
+}

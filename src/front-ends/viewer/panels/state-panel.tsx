@@ -1,0 +1,132 @@
+import type { JSX } from 'preact'
+import { formatCount } from '../../../simulator/kernel/number-format.ts'
+import { formatTime } from '../../../simulator/kernel/time.ts'
+import { shortJson } from '../../../simulator/trace/short-json.ts'
+import { Button } from '../controls/button.tsx'
+import { findRecordedState } from '../model/recorded-states.ts'
+import { useViewer } from '../viewer-context.ts'
+import { NodeState } from './node-state.tsx'
+
+/** Values shown before and after the current one. */
+const contextCount = 4
+
+/** Lists the past and future values of the watched state field. */
+function WatchedField() {
+  const viewer = useViewer()
+  const field = viewer.colours.watchedField.value
+  if (field === null) return null
+  const { recording, timeline } = viewer.run.value
+  const changes = viewer.colours.watchedFieldChanges.value
+  const cursor = viewer.cursor.value
+  const current = changes.findLastIndex(({ entry }) => entry <= cursor)
+  const first = Math.max(0, current - contextCount)
+  return (
+    <section class="followed" aria-label="The followed field">
+      <p>
+        <b>
+          {recording.nodes[field.node]?.id}.{field.path.join('.')}
+        </b>{' '}
+        has {formatCount(changes.length)} values (keys X and Shift+X){' '}
+        <Button
+          onClick={() => {
+            viewer.colours.watchedField.value = null
+          }}
+        >
+          Stop following
+        </Button>
+      </p>
+      <ol class="story">
+        {changes.slice(first, current + contextCount + 1).map(({ entry, value }, offset) => (
+          <li key={entry}>
+            <Button
+              class={first + offset === current ? 'chosen' : ''}
+              onClick={() => viewer.select(entry)}
+            >
+              <span class="time">{formatTime(timeline.times[entry]!)}</span>{' '}
+              <span class="value">{shortJson(value ?? null, 60)}</span>
+            </Button>
+          </li>
+        ))}
+      </ol>
+    </section>
+  )
+}
+
+/**
+ * Each node's state at the selected event (the cursor), with differences from the comparison point
+ * highlighted.
+ */
+export function StatePanel(): JSX.Element {
+  const viewer = useViewer()
+  const { timeline, recording, nodesWithFields } = viewer.run.value
+  const { annotations } = recording
+  const cursor = viewer.cursor.value
+  const event = timeline.event(cursor)
+  const states = viewer.nodeStates.value
+  const comparisonStates = viewer.comparisonStates.value
+  const comparedEventIndex = viewer.comparedTo.value
+  return (
+    <>
+      <p class="event-line">
+        <span class="time">{formatTime(event.at)}</span> {timeline.describe(cursor)}
+      </p>
+      <p class="compare">
+        {comparedEventIndex === null ? (
+          <>
+            Marked: what this event changed.{' '}
+            <Button
+              onClick={() => {
+                viewer.comparedTo.value = cursor
+              }}
+            >
+              Compare with this moment
+            </Button>
+          </>
+        ) : (
+          <>
+            Marked: the difference from{' '}
+            <Button class="link" onClick={() => viewer.select(comparedEventIndex)}>
+              {formatTime(timeline.times[comparedEventIndex]!)}
+            </Button>{' '}
+            <Button
+              onClick={() => {
+                viewer.comparedTo.value = null
+              }}
+            >
+              Stop comparing
+            </Button>
+          </>
+        )}
+      </p>
+      <WatchedField />
+      {states === null && annotations === undefined && (
+        <p class="empty">States were recorded only for the shrunk run.</p>
+      )}
+      {recording.nodes.map(({ id }, index) => {
+        const common = { id, badge: timeline.entryNodes[cursor] === index ? 'here' : undefined }
+        if (states !== null)
+          return (
+            <NodeState
+              key={id}
+              {...common}
+              current={states[index]}
+              before={comparisonStates?.[index]}
+              watch={(path) => {
+                viewer.colours.watchedField.value = { node: index, path }
+              }}
+            />
+          )
+        return (
+          nodesWithFields.has(id) && (
+            <NodeState
+              key={id}
+              {...common}
+              current={findRecordedState(annotations!, id, cursor)}
+              before={findRecordedState(annotations!, id, comparedEventIndex ?? cursor - 1)}
+            />
+          )
+        )
+      })}
+    </>
+  )
+}

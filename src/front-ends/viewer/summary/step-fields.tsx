@@ -1,0 +1,43 @@
+import type { JSX } from 'preact'
+import { useLayoutEffect, useRef } from 'preact/hooks'
+import { formatRoundedTime } from '../../../failures/explain/event-text.ts'
+import type { SummaryStep } from '../../../failures/explain/summary/row.ts'
+import { listParticipants } from '../../../failures/recording/annotations.ts'
+import { scrollable } from '../controls/scrollable.ts'
+import { findRecordedState } from '../model/recorded-states.ts'
+import { NodeState } from '../panels/node-state.tsx'
+import { useViewer } from '../viewer-context.ts'
+
+/** Each node's fields after a step, if the page has recorded them. */
+export function StepFields({ step }: { step: SummaryStep }): JSX.Element | null {
+  const { recording, timeline, nodesWithFields } = useViewer().runs.explained!
+  const columns = useRef<HTMLDivElement>(null)
+  useLayoutEffect(() => {
+    const frame = columns.current
+    const node = frame?.querySelector<HTMLElement>('.here')
+    if (frame && node) frame.scrollTop = node.offsetTop
+  }, [step])
+  if (nodesWithFields.size === 0) return null
+  const participants = listParticipants(step)
+  return (
+    <section class="step-fields" aria-label="Fields">
+      <h2>Fields after step {step.number}</h2>
+      <div ref={columns} {...scrollable}>
+        {recording.nodes
+          .filter(({ id }) => nodesWithFields.has(id))
+          .map(({ id }) => {
+            const event = participants.get(id) ?? step.event
+            return (
+              <NodeState
+                key={id}
+                id={id}
+                current={findRecordedState(recording.annotations!, id, event)}
+                before={findRecordedState(recording.annotations!, id, event - 1)}
+                badge={participants.has(id) ? formatRoundedTime(timeline.times[event]!) : undefined}
+              />
+            )
+          })}
+      </div>
+    </section>
+  )
+}

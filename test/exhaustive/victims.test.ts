@@ -1,9 +1,0 @@
-import { test } from 'vitest'
-import { cells, needsDatabase } from '../explore/systematic/victim-cells.ts'
-import { checkCell } from '../explore/systematic/victim-check.ts'
-
-// `test/servers/victims.test.ts` has the other cells.
-test.for(cells.filter(({ mode }) => !needsDatabase(mode)))(
-  'a systematic run breaks the victim of $name, in $nodeKind',
-  (cell) => checkCell(cell),
-)

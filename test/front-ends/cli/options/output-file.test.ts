@@ -1,0 +1,102 @@
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeAll, describe, expect, test } from 'vitest'
+import { requireOutputFile } from '../../../../src/front-ends/cli/options/output-file.ts'
+import { BuiltCommand } from '../built-command.ts'
+
+const source = readFileSync('test/released/election.ts', 'utf8')
+let command: BuiltCommand
+
+beforeAll(() => {
+  command = new BuiltCommand()
+  command.write('election.ts', source)
+  command.write('answers/messages/the-first-message.ts', 'export default {}')
+  return () => command.remove()
+})
+
+describe('an existing file', () => {
+  const formats = ['XML', 'CSV', 'JSON', 'checkpoint', 'part'] as const
+  const listAccepting = (name: string, content: string | Buffer) => {
+    const path = join(command.folder, name)
+    writeFileSync(path, content)
+    return formats.filter((format) => {
+      try {
+        requireOutputFile(path, '--out', format)
+        return true
+      } catch {
+        return false
+      }
+    })
+  }
+
+  test.each([
+    ['empty.ts', '', formats],
+    ['truncated', '<?xml version="1.0"?>\n<testsu', ['XML']],
+    ['undeclared.xml', '<!-- a -->\n<suites n="1">\n<suite/>\n</suites>\n', ['XML']],
+    ['icon.svg', '<svg>\n<path/>\n</svg>\n', []],
+    ['source.xml', source, []],
+    ['utf-16.xml', Buffer.from('\uFEFF<suites/>\r\n', 'utf16le'), ['XML']],
+    ['grades', '\uFEFF"student","points"\r\n"a, ""b""",1\r\n', ['CSV']],
+    ['grades.csv', 'student;points\nann;1,5\n', ['CSV']],
+    ['data.tsv', 'name\tage\nann\t20\n', []],
+    ['names.CSV', 'ann\nben\n', ['CSV']],
+    ['results', '\uFEFF{ "score": 1 }\n', ['JSON']],
+    ['source.ts', source, []],
+    ['source.csv', source, []],
+    ['short.cjs', 'const a = f(1,2);\nconst b = f(3,4);\n', []],
+    ['notes.txt', 'First, this\nThen, that\n', []],
+    ['README.md', '<img src="a.png"/>\n\n# Title\n', []],
+    ['centred.md', '<h1>A</h1>\n\n# Title\n\n<h1>B</h1>\n', []],
+    ['dates.csv', 'export date,points\n', ['CSV']],
+    ['layout.ejs', '<html><%= body %></html>\n', []],
+    ['page.html', '<!DOCTYPE html>\n<html></html>\n', []],
+    ['database.csv', 'SQLite format 3\0', []],
+  ])('%s is replaced only by its own format', (name, content, expected) => {
+    expect(listAccepting(name, content)).toEqual(expected)
+  })
+
+  const released = readdirSync('test/released', { recursive: true, encoding: 'utf8' })
+  test.each(released.filter((path) => /checkpoint$|part-1/.test(path)))(
+    '%s is recognized',
+    (path) => {
+      expect(listAccepting('released', readFileSync(`test/released/${path}`))).toEqual([
+        path.endsWith('checkpoint') ? 'checkpoint' : 'part',
+      ])
+    },
+  )
+})
+
+test.each([
+  'verify election.ts --states 2 --checkpoint',
+  'run election.ts --seeds 2 --reporter junit --output-file',
+  'run election.ts --misspelt --reporter junit --output-file',
+  'merge missing.jsonl --reporter junit --output-file',
+  'run election.ts --seeds 2 --shard 1/2 --part',
+  'run election.ts --for 1s --ledger',
+  'grade answers --csv',
+  'grade answers --junit',
+  'grade missing --junit',
+  'grade answers --gradescope',
+])('%s leaves a source file as it is', async (line) => {
+  command.write('mine.ts', source)
+  const { code, err } = await command.run([...line.split(' '), 'mine.ts'])
+  expect(`${command.read('mine.ts')}`).toBe(source)
+  expect([code, err]).toEqual([64, expect.stringMatching(/mine\.ts|misspelt|missing/)])
+})
+
+test('a checkpoint is kept once another search replaces it', { tags: 'slow' }, async () => {
+  const save = (...args: string[]) =>
+    command.run(['verify', 'election.ts', '--jobs', '1', '--checkpoint', 'search', ...args])
+  await save('--states', '20')
+  await save('--states', '200', '--resume', './search')
+  expect(existsSync(join(command.folder, 'search.previous'))).toBe(false)
+
+  const large = command.read('search')
+  expect((await save('--states', '2')).err).toContain('search.previous')
+  expect(command.read('search.previous')).toEqual(large)
+  expect(command.read('search')).not.toEqual(large)
+
+  command.write('search.previous', source)
+  expect((await save('--states', '2')).code).toBe(64)
+  expect(`${command.read('search.previous')}`).toBe(source)
+})

@@ -1,0 +1,68 @@
+import { lateMessages, ms, serviceFaults } from 'lightcone'
+import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
+import { expect, it } from 'vitest'
+import { parseToken } from '../../../../src/platform/corpus/token.ts'
+import { catchFailure } from '../../../real-code/inline/run-once.ts'
+
+async function ping(sim: Sim) {
+  sim.node('server', (node) => node.onMessage(() => 'pong'))
+  expect(await sim.call('server', 'ping')).toBe('pong')
+}
+
+const run = (options: SimulatedOptions, body: (sim: Sim) => unknown = ping) =>
+  simulated({ corpus: false, budget: 0, ...options }, body)
+const findToken = async (test: Promise<unknown>) =>
+  /lc1_[\w-]+/.exec((await catchFailure(test)).message)![0]
+
+const faults = [serviceFaults({ kinds: ['drop'] })]
+
+it.concurrent('a test without a name gets its token as an option', { tags: 'slow' }, async () => {
+  const { message } = await catchFailure(run({ faults }))
+  const [, replay] = /replay: '(lc1_\S+)'/.exec(message)!
+  await expect(run({ faults, replay })).rejects.toThrow('The given token fails')
+})
+
+it('a long plan is replaced by the options that find it again', async () => {
+  const long = { operations: () => ['x'.repeat(2_000)], seeds: [7, 9] } as const
+  const rejectOperations = (sim: Sim) => expect(sim.operations).toEqual([])
+  await expect(run(long, rejectOperations)).rejects.toThrow('same code with { seed: 7 }')
+  await expect(run({ ...long, faults, shard: '1/2' }, rejectOperations)).rejects.toThrow(
+    "same code with { seeds: [7, 9], shard: '1/2' }",
+  )
+})
+
+it("a token does not hold the failure's message", async () => {
+  const token = await findToken(run({}, () => expect.fail('postgres://app:hunter2@db/shop')))
+  expect(JSON.stringify(parseToken(token))).not.toContain('hunter2')
+})
+
+it.each([
+  ['Its run is the saved one up to', 0],
+  ['Its run is not the saved one', ms(5)],
+])('a token that passes gets a note: %s', { tags: 'slow' }, async (text, delay) => {
+  const createBody = (start: number, isFixed: boolean) => async (sim: Sim) => {
+    for (const pause of [start, 1, 1, 1]) await sim.sleep(ms(1) + pause)
+    expect(isFixed).toBe(true)
+  }
+  const replay = await findToken(run({}, createBody(0, false)))
+  const fixed = createBody(delay, true)
+  const diagnostics = { 'passing-replay': 'error', 'stale-replay': 'error' } as const
+  await expect(run({ replay, diagnostics }, fixed)).rejects.toThrow(text)
+  await run({ replay, diagnostics: 'error' }, fixed)
+})
+
+it.each(['guided run 2', 'game 2', 'systematic 1', 'race 1'])(
+  'the name %s gets a note if its run does not fail',
+  async (seed) => {
+    const options = {
+      seed,
+      faults: [lateMessages()],
+      diagnostics: { 'stale-replay': 'error' },
+    } as const
+    const body = (sim: Sim) => {
+      sim.node('idle', () => {})
+      expect(Date.now()).toBeGreaterThan(0)
+    }
+    await expect(run(options, body)).rejects.toThrow(`[stale-replay:${seed}]`)
+  },
+)

@@ -1,0 +1,47 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { BuiltCommand } from '../../front-ends/cli/built-command.ts'
+import { extractExamples } from './examples.ts'
+import { expectExcerpt } from './excerpt.ts'
+import { readManual } from './pages.ts'
+import { createVitestProject } from './vitest-project.ts'
+
+const page = readManual().find(({ path }) => path === 'README.md')
+const [{ files }] = extractExamples(page, 'independent')
+const getOnlyTest = (results) => results.testResults[0].assertionResults[0]
+
+test('the first test fails with the report that is shown', { tags: 'slow' }, () => {
+  const [report] = getOnlyTest(createVitestProject()(files, 'bank.test')).failureMessages
+  expectExcerpt(report, page.blocks.find(({ info }) => info === 'text failure').text)
+})
+
+test('the test of Raft passes', { tags: 'slow' }, () => {
+  expect(getOnlyTest(createVitestProject()(files, 'raft.test')).status).toBe('passed')
+})
+
+test("the command replays the failure of Raft's planted bug", { tags: 'slow' }, async () => {
+  const project = new BuiltCommand()
+  const [withBug] = page.text.match(/raft\(\{ bug: .*?\)/)
+  const changed = { ...files, 'raft.ts': files['raft.ts'].replace('raft()', withBug) }
+  const [report] = getOnlyTest(createVitestProject(project)(changed, 'raft.test')).failureMessages
+  expect(report).toContain('2 times, after 1 append')
+  const [, folder] = page.text.match(/npx lightcone replay (\S+)\/\*\.json/)
+  const saved = readdirSync(join(project.folder, folder)).map((name) => `${folder}/${name}`)
+  const { out } = await project.run(['replay', ...saved])
+  expect(out).toContain('linearizability is violated')
+})
+
+test('the adapter is the example that key-value.test.ts runs', () => {
+  expect(files['check.mjs']).toBe(readFileSync('examples/key-value/check.mjs', 'utf8'))
+})
+
+test.for([
+  ['Elections, 3,000 seeds.*madsim', /election protocol take ([\d.]+)/],
+  ['Elections, 100 seeds.*madsim', /100 seeds ([\d.]+)/],
+  ['10,340,352 states.*Stateright', /([\d.]+) times Stateright/],
+  ['1,745,408 states.*Stateright', /1\.7 million, with ([\d.]+)/],
+])('the ratio for %s is that of the benchmarks', ([row, quoted]) => {
+  const [, ratio] = readFileSync('bench/README.md', 'utf8').match(`${row} \\| ([\\d.]+)`)
+  expect(page.text.match(quoted)[1]).toBe(Number(ratio).toFixed(1))
+})
