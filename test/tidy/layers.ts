@@ -58,7 +58,7 @@ const layers: readonly (readonly string[])[] = [
     'platform',
     '.',
     ['compiler', 'corpus', 'processes'],
-    'credentials',
+    ['caller-file.ts', 'credentials'],
     'progress',
     'runner',
   ),

@@ -8,7 +8,7 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { TraceEvent } from '../../simulator/trace/journal.ts'
 import { trackSteps } from '../steps/record-steps.ts'
 import { type SliceOptions, sliceSteps } from '../steps/slice.ts'
-import { dependsOnEnd, supportsSteps } from '../steps/step.ts'
+import { dependsOnEnd, supportsSteps } from '../trials/silence.ts'
 
 /** Total work of the search, in simulated events; about two seconds of CPU time. */
 const workBudget = 200_000

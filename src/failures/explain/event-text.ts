@@ -1,4 +1,5 @@
 import { groupAdjacent } from '../../simulator/data/collections.ts'
+import { joinPhrases } from '../../simulator/data/format.ts'
 import { describeFault } from '../../simulator/faults/describe.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
@@ -42,13 +43,6 @@ export function truncateLine(text: string, lengthMax = lineLengthMax): string {
   const [line = '', ...rest] = text.split('\n')
   if (line.length > lengthMax) return `${line.slice(0, lengthMax - 1)}…`
   return rest.length > 0 ? `${line} …` : line
-}
-
-/** Joins phrases as in `a, b and c`. */
-export function joinPhrases(phrases: readonly string[], conjunction = 'and'): string {
-  return phrases.length < 2
-    ? phrases.join('')
-    : `${phrases.slice(0, -1).join(', ')} ${conjunction} ${phrases.at(-1)}`
 }
 
 /** Puts the head of a step and its details on one line. The head of a call has a colon already. */

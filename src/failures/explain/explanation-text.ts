@@ -1,18 +1,12 @@
 import { formatRunName } from '../../search/runs/run-name.ts'
 import { groupBy, sortBy } from '../../simulator/data/collections.ts'
-import { escapeForTerminal } from '../../simulator/data/format.ts'
+import { escapeForTerminal, joinPhrases } from '../../simulator/data/format.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { addHiddenValuesNote } from '../../simulator/trace/credentials.ts'
 import type { PlanSize } from '../plans/plan-size.ts'
 import type { ScriptLine } from '../plans/script.ts'
 import type { CommandList } from './command-lists.ts'
-import {
-  alignRight,
-  formatRoundedTime,
-  joinPhrases,
-  truncateLine,
-  wrapAfter,
-} from './event-text.ts'
+import { alignRight, formatRoundedTime, truncateLine, wrapAfter } from './event-text.ts'
 import type { Explanation } from './explain.ts'
 import { formatSummary } from './summary/summary-text.ts'
 import type { Brief, BriefStep } from './timeline/brief.ts'

@@ -4,10 +4,11 @@ import {
   type History,
   type Operation,
 } from '../../simulator/checkers/history.ts'
+import { joinPhrases } from '../../simulator/data/format.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import type { Property } from '../../simulator/properties/property.ts'
 import { abbreviate } from '../../simulator/trace/abbreviate.ts'
-import { formatRoundedTime, joinPhrases } from './event-text.ts'
+import { formatRoundedTime } from './event-text.ts'
 
 /** The operations that a history checker objects to. */
 export interface HistoryEvidence {

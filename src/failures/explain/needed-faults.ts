@@ -2,6 +2,7 @@
 // within its usual range, or lose a message only to shorten the run.
 
 import { groupBy } from '../../simulator/data/collections.ts'
+import { joinPhrases } from '../../simulator/data/format.ts'
 import { describeFault, describeTimedFault } from '../../simulator/faults/describe.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import { pluralize } from '../../simulator/kernel/number-format.ts'
@@ -12,7 +13,7 @@ import { describeCondition, describePin, listScriptEntries } from '../plans/scri
 import type { Necessity } from '../trials/necessity.ts'
 import type { Analysis } from './analysis.ts'
 import type { Send } from './effect-recorder.ts'
-import { formatCountRemark, formatRoundedTime, joinPhrases, truncateLine } from './event-text.ts'
+import { formatCountRemark, formatRoundedTime, truncateLine } from './event-text.ts'
 import { isFaultStep, isFaulty, isLost, type StepGraph } from './timeline/steps.ts'
 
 interface PlannedFault {

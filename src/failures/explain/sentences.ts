@@ -1,5 +1,6 @@
 // A failure in three sentences, and the stack frames of a thrown error.
 
+import { joinPhrases } from '../../simulator/data/format.ts'
 import { findUserFrames, parseFrames } from '../../simulator/kernel/stack-frames.ts'
 import { formatTime } from '../../simulator/kernel/time.ts'
 import type { Property } from '../../simulator/properties/property.ts'
@@ -8,7 +9,7 @@ import { abbreviate } from '../../simulator/trace/abbreviate.ts'
 import { formatMessageOrData } from '../../simulator/trace/message-text.ts'
 import { hasOwnMessage, isFailedAssertion } from '../../simulator/trace/violation-text.ts'
 import type { FinalNode } from './causal-trace.ts'
-import { formatRoundedTime, joinPhrases, truncateLine } from './event-text.ts'
+import { formatRoundedTime, truncateLine } from './event-text.ts'
 import { formatWait } from './final-states.ts'
 import { describePendingOperations, type HistoryEvidence } from './history-evidence.ts'
 import { type Findings, findRetries } from './timeline/anchors.ts'

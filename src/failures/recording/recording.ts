@@ -252,3 +252,10 @@ function toSentColumns(
     ),
   }
 }
+
+/** A bundled protocol view, loaded before the viewer's own script. */
+export interface ProtocolScript {
+  /** The node kinds that it displays. Pages without such nodes omit it. */
+  readonly kinds: readonly string[]
+  readonly script: string
+}

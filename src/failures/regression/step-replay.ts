@@ -19,8 +19,8 @@ import {
 import { sliceSteps } from '../steps/slice.ts'
 import { SteeredRun, type SteeringOptions } from '../steps/steered-run.ts'
 import { SteeringLimits } from '../steps/steering-limits.ts'
-import { isExpressibleAsSteps, type StepList, type StepName, supportsSteps } from '../steps/step.ts'
-import { SilenceTest } from '../trials/silence.ts'
+import { isExpressibleAsSteps, type StepList, type StepName } from '../steps/step.ts'
+import { SilenceTest, supportsSteps } from '../trials/silence.ts'
 import { findRenaming, measureProgress, type Progress } from './step-progress.ts'
 
 /** A longer run is saved without its steps. */

@@ -1,5 +1,6 @@
 import { explainOverflow } from '../../simulator/data/depth.ts'
 import { equal } from '../../simulator/data/equal.ts'
+import { shorten } from '../../simulator/data/format.ts'
 import { checkStoredDepth } from '../../simulator/data/input-limits.ts'
 import { isObject } from '../../simulator/data/kind.ts'
 import { type BufferClass, deserialize } from '../../simulator/data/serialize.ts'
@@ -8,7 +9,6 @@ import { formatTime } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Journal, TraceEvent } from '../../simulator/trace/journal.ts'
 import { describeEvent } from '../../simulator/trace/transcript.ts'
-import { truncateLine } from '../explain/event-text.ts'
 import { checkSchedule, type Schedule } from '../schedules/schedule.ts'
 import { checkSavedSteps, type SavedSteps } from '../steps/saved-steps.ts'
 import { formatEventName } from './event-name.ts'
@@ -207,7 +207,7 @@ function validatePlan(plan: unknown, name: string, where: string): void {
 /** An event on one line: `12.925 ms server ← c1 acquire`. */
 export function formatEventLine(event: TraceEvent): string {
   const text = `${formatTime(event.at)} ${describeEvent(event)}`.replace(/\s+/g, ' ')
-  return truncateLine(text, lineLengthMax)
+  return shorten(text, lineLengthMax)
 }
 
 const lineLengthMax = 160

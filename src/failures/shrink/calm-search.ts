@@ -35,7 +35,7 @@ import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { SentMessage } from '../../simulator/simulation/transport/pinned-network.ts'
 import { createLinkTest } from '../schedules/named-sends.ts'
-import { dependsOnEnd } from '../steps/step.ts'
+import { dependsOnEnd } from '../trials/silence.ts'
 import { attemptTrial, TrialRunner } from '../trials/trial-runner.ts'
 import type { BestPlan, ShrinkContext } from './best-plan.ts'
 

@@ -6,7 +6,7 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { recordSteps } from '../steps/record-steps.ts'
 import { sliceSteps } from '../steps/slice.ts'
-import { supportsSteps } from '../steps/step.ts'
+import { supportsSteps } from '../trials/silence.ts'
 import { restrictToProperty } from '../trials/trial-runner.ts'
 import { shrinkWithShortDeadline } from './short-deadline.ts'
 import {

@@ -11,11 +11,12 @@ import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { ControlCheck } from '../trials/control-check.ts'
 import type { SilenceTest } from '../trials/silence.ts'
+import { dependsOnEnd } from '../trials/silence.ts'
 import { attemptTrial } from '../trials/trial-runner.ts'
 import { type RecordedSteps, recordSteps } from './record-steps.ts'
 import { allTimings, SteeredRun, type Timing } from './steered-run.ts'
 import { SteeringLimits } from './steering-limits.ts'
-import { dependsOnEnd, listActiveSteps, type StepList } from './step.ts'
+import { listActiveSteps, type StepList } from './step.ts'
 
 /** The work of all attempts to shorten one failure. */
 export interface StepWork {

@@ -26,11 +26,11 @@ import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { SilenceTest } from '../trials/silence.ts'
+import { dependsOnEnd, SilenceTest } from '../trials/silence.ts'
 import type { RecordedSteps } from './record-steps.ts'
 import { listLikelyRemovals, removeChunks, removeWithMessages } from './reduce-steps.ts'
 import { SliceRun } from './slice-run.ts'
-import { dependsOnEnd, needsCause, type Step, toStepKey } from './step.ts'
+import { needsCause, type Step, toStepKey } from './step.ts'
 import { hasChange, hasSameEffects, listDifferingFields, type StepEffects } from './step-effects.ts'
 
 export interface SliceOptions {

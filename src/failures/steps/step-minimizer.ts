@@ -14,7 +14,7 @@ import { simulate } from '../../simulator/simulation/simulate.ts'
 import { type Pin, toPin } from '../../simulator/simulation/transport/pinned-network.ts'
 import { findShrinks } from '../plans/generated-operations.ts'
 import { minimize } from '../plans/minimize.ts'
-import { SilenceTest } from '../trials/silence.ts'
+import { SilenceTest, supportsSteps } from '../trials/silence.ts'
 import { restrictToProperty } from '../trials/trial-runner.ts'
 import { type RecordedSteps, recordSteps } from './record-steps.ts'
 import {
@@ -36,7 +36,7 @@ import {
   listSmallerSizes,
 } from './smaller-inputs.ts'
 import { type Steering, toSteering } from './steering.ts'
-import { isExpressibleAsSteps, type Step, type StepList, supportsSteps } from './step.ts'
+import { isExpressibleAsSteps, type Step, type StepList } from './step.ts'
 
 interface MinimizerOptions {
   /** The work in events that may be done without removing any step. */

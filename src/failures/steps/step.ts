@@ -9,9 +9,7 @@ import type { Fault } from '../../simulator/faults/fault.ts'
 import { affectsOnlyMessages } from '../../simulator/faults/traits.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
-import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 
 /** Identifies a message, a timer, a job of `ctx.work` or a boot across runs. */
 export interface StepName {
@@ -72,30 +70,6 @@ export function listActiveSteps(steps: readonly Step[]): Step[] {
   for (const { id, cause, from, node } of steps.toReversed())
     if (from !== node || ids.has(id)) ids.add(id).add(cause)
   return steps.filter(({ id }) => ids.has(id))
-}
-
-/**
- * Whether a scenario, restricted to one property, may have failures that consist of steps. Liveness
- * also fails without any step, and programs and fakes act outside their steps.
- * @param violation Admits async code, if it is a failed `sim.always`. Any other error may be an
- *   assertion that presupposes progress, which correct code fails too once steps are omitted.
- */
-export function supportsSteps({ nodes, holds }: Scenario, violation?: Violation): boolean {
-  const isInvariant = violation?.thrownBy === 'sim.always'
-  return (
-    holds.every(({ type }) => type !== 'eventually' && type !== 'distribution') &&
-    Object.values(nodes).every(({ definition }) =>
-      definition.identifyTimer ? isInvariant : !definition.isReal,
-    )
-  )
-}
-
-/**
- * Whether a violation was found at the end of its run by a property that may presuppose progress. A
- * consistency check does not, because no prefix of a correct history violates it.
- */
-export function dependsOnEnd({ holds }: Scenario, { node }: Violation): boolean {
-  return node === null && holds.every(({ depict }) => depict === undefined)
 }
 
 /** Whether a list of steps can express all that a fault does. */

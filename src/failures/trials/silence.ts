@@ -16,7 +16,6 @@ import type { Violation } from '../../simulator/simulation/properties/violation.
 import { listPlanNodes, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { PinnedNetwork } from '../../simulator/simulation/transport/pinned-network.ts'
-import { dependsOnEnd, supportsSteps } from '../steps/step.ts'
 import { restrictToProperty, TrialRunner } from './trial-runner.ts'
 
 export interface SilenceOptions {
@@ -242,4 +241,28 @@ export function isolate(node: NodeId, lasts?: Micros): Fault {
 function sampleEvenly<Item>(items: readonly Item[], countMax: number): Item[] {
   const stride = Math.ceil(items.length / countMax)
   return items.filter((_, index) => index % stride === 0)
+}
+
+/**
+ * Whether a scenario, restricted to one property, may have failures that consist of steps. Liveness
+ * also fails without any step, and programs and fakes act outside their steps.
+ * @param violation Admits async code, if it is a failed `sim.always`. Any other error may be an
+ *   assertion that presupposes progress, which correct code fails too once steps are omitted.
+ */
+export function supportsSteps({ nodes, holds }: Scenario, violation?: Violation): boolean {
+  const isInvariant = violation?.thrownBy === 'sim.always'
+  return (
+    holds.every(({ type }) => type !== 'eventually' && type !== 'distribution') &&
+    Object.values(nodes).every(({ definition }) =>
+      definition.identifyTimer ? isInvariant : !definition.isReal,
+    )
+  )
+}
+
+/**
+ * Whether a violation was found at the end of its run by a property that may presuppose progress. A
+ * consistency check does not, because no prefix of a correct history violates it.
+ */
+export function dependsOnEnd({ holds }: Scenario, { node }: Violation): boolean {
+  return node === null && holds.every(({ depict }) => depict === undefined)
 }

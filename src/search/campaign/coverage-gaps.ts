@@ -1,5 +1,5 @@
-import { joinPhrases } from '../../failures/explain/event-text.ts'
 import { groupBy, sumBy } from '../../simulator/data/collections.ts'
+import { joinPhrases } from '../../simulator/data/format.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import type {
   FaultCoverageKind,

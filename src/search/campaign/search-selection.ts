@@ -1,7 +1,7 @@
 // Decides which searches a scenario gets besides its seeds, for every front end.
 
-import { joinPhrases } from '../../failures/explain/event-text.ts'
 import { groupBy } from '../../simulator/data/collections.ts'
+import { joinPhrases } from '../../simulator/data/format.ts'
 import { isServiceFaults } from '../../simulator/faults/service-faults.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { listReplacedFields } from '../../simulator/simulation/scenario/rough-runs.ts'

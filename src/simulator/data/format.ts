@@ -58,3 +58,10 @@ export function escapeForTerminal(text: string): string {
     return isVisibleStyle ? sequence : escapeControlCharacters(sequence)
   })
 }
+
+/** Joins phrases as in `a, b and c`. */
+export function joinPhrases(phrases: readonly string[], conjunction = 'and'): string {
+  return phrases.length < 2
+    ? phrases.join('')
+    : `${phrases.slice(0, -1).join(', ')} ${conjunction} ${phrases.at(-1)}`
+}

@@ -1,6 +1,7 @@
 // The rows for faults. A fault of a single call is reported by the row of that call.
 
 import { countBy } from '../../../simulator/data/collections.ts'
+import { joinPhrases } from '../../../simulator/data/format.ts'
 import { describeFault } from '../../../simulator/faults/describe.ts'
 import { formatRuntimeKind } from '../../../simulator/faults/early-timers.ts'
 import type { Disconnect, Fault } from '../../../simulator/faults/fault.ts'
@@ -11,7 +12,7 @@ import {
   isStalledRequest,
 } from '../../../simulator/simulation/calls/service-kinds.ts'
 import type { Analysis } from '../analysis.ts'
-import { formatCountRemark, formatRoundedTime, joinPhrases } from '../event-text.ts'
+import { formatCountRemark, formatRoundedTime } from '../event-text.ts'
 import { isFaultStep, type Step, type StepGraph } from '../timeline/steps.ts'
 import { describeLocalFault } from './local-fault-text.ts'
 import type { Row } from './row.ts'

@@ -4,11 +4,12 @@
 // each printed message was really sent by the printed step before it.
 
 import { groupBy, sortBy } from '../../../simulator/data/collections.ts'
+import { joinPhrases } from '../../../simulator/data/format.ts'
 import { shortJson } from '../../../simulator/trace/short-json.ts'
 import { formatPath, listStateChanges } from '../../../simulator/trace/state-changes.ts'
 import type { Analysis } from '../analysis.ts'
 import { getMessage } from '../effect-recorder.ts'
-import { formatRoundedTime, joinPhrases } from '../event-text.ts'
+import { formatRoundedTime } from '../event-text.ts'
 import { listEnclosingPaths } from '../read-tracker.ts'
 import { createHeartbeatTest, createStuckTest, isRecurring } from '../timeline/anchors.ts'
 import {

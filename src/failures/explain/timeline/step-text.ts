@@ -3,6 +3,7 @@
 // Node.js program's steps have a `description`: its runtime's own account of the event.
 
 import { groupBy, sortBy } from '../../../simulator/data/collections.ts'
+import { joinPhrases } from '../../../simulator/data/format.ts'
 import { isObject } from '../../../simulator/data/kind.ts'
 import { describeFault } from '../../../simulator/faults/describe.ts'
 import type { Fault } from '../../../simulator/faults/fault.ts'
@@ -17,7 +18,7 @@ import { abbreviate, abbreviateIfLong } from '../../../simulator/trace/abbreviat
 import type { TraceEvent } from '../../../simulator/trace/journal.ts'
 import { formatMessage } from '../../../simulator/trace/message-text.ts'
 import { getMessage, type Send } from '../effect-recorder.ts'
-import { formatEventSummary, formatRoundedTime, joinPhrases, truncateLine } from '../event-text.ts'
+import { formatEventSummary, formatRoundedTime, truncateLine } from '../event-text.ts'
 import { annotateReadings } from './clock-readings.ts'
 import { type Line, listDistinctRecipients } from './lines.ts'
 import { listLocalEffects, outputLength } from './local-effects.ts'

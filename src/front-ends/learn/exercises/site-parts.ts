@@ -1,5 +1,6 @@
 /** Types of the chunks that make up a course site. The page loads them on demand. */
 
+import type { ProtocolScript } from '../../../failures/recording/recording.ts'
 import type { Judge } from './judge.ts'
 
 /** What a browser recognizes a site by, besides its address. */
@@ -106,11 +107,4 @@ export interface SiteViewer {
   readonly script: string
   readonly style: string
   readonly views: readonly ProtocolScript[]
-}
-
-/** A bundled protocol view, loaded before the viewer's own script. */
-export interface ProtocolScript {
-  /** The node kinds that it displays. Pages without such nodes omit it. */
-  readonly kinds: readonly string[]
-  readonly script: string
 }

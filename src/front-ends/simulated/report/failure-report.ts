@@ -7,7 +7,7 @@ import { createRecordFromExplanation } from '../../../failures/recording/create-
 import { recordRun } from '../../../failures/recording/recording.ts'
 import { RunCache } from '../../../failures/shrink/run-cache.ts'
 import { shortenRunawayLoop } from '../../../failures/shrink/runaway-loop.ts'
-import { supportsSteps } from '../../../failures/steps/step.ts'
+import { supportsSteps } from '../../../failures/trials/silence.ts'
 import { restrictToProperty } from '../../../failures/trials/trial-runner.ts'
 import type { CredentialFilter } from '../../../platform/credentials/credential-filter.ts'
 import { copyError, isError } from '../../../platform/credentials/data-texts.ts'

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ProtocolScript } from '../../../front-ends/learn/exercises/site-parts.ts'
+import type { ProtocolScript } from '../../../failures/recording/recording.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { libraryRoot, resolvePackagePath } from '../../package-paths.ts'
 

@@ -1,7 +1,8 @@
 // The sentences with which the report of a store's failure opens.
 
-import { formatRoundedTime, joinPhrases } from '../../../../failures/explain/event-text.ts'
+import { formatRoundedTime } from '../../../../failures/explain/event-text.ts'
 import { sortBy } from '../../../../simulator/data/collections.ts'
+import { joinPhrases } from '../../../../simulator/data/format.ts'
 import { describeFault } from '../../../../simulator/faults/describe.ts'
 import { type Fault, isPermanent } from '../../../../simulator/faults/fault.ts'
 import { getDuration } from '../../../../simulator/faults/traits.ts'

@@ -1,7 +1,7 @@
 // What a pass of the key-value suite has tried and left out.
 
-import { joinPhrases } from '../../../../failures/explain/event-text.ts'
 import { sumBy } from '../../../../simulator/data/collections.ts'
+import { joinPhrases } from '../../../../simulator/data/format.ts'
 import type { Diagnostic } from '../../../../simulator/kernel/diagnostics.ts'
 import { pluralize } from '../../../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../../../simulator/kernel/time.ts'

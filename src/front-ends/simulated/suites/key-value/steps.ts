@@ -2,8 +2,8 @@
 // and saved failures store them: their fields are a format. Any sublist is a valid test, because
 // only the requests that were made are checked.
 
-import { joinPhrases } from '../../../../failures/explain/event-text.ts'
 import { difference } from '../../../../protocols/problems/node-lists.ts'
+import { joinPhrases } from '../../../../simulator/data/format.ts'
 import { pluralize } from '../../../../simulator/kernel/number-format.ts'
 import { formatTime, type Micros } from '../../../../simulator/kernel/time.ts'
 

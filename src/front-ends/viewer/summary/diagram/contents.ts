@@ -1,11 +1,12 @@
 // Chooses what the summary's diagram shows of a run, whatever its size on the screen: the messages of
 // the steps, every fault, and how much of the axis each event gets.
 
-import { formatRoundedTime, joinPhrases } from '../../../../failures/explain/event-text.ts'
+import { formatRoundedTime } from '../../../../failures/explain/event-text.ts'
 import type { DiagramFault } from '../../../../failures/explain/summary/diagram-data.ts'
 import type { Arrow, SummaryStep } from '../../../../failures/explain/summary/row.ts'
 import type { FailureSummary } from '../../../../failures/explain/summary/summary-text.ts'
 import { sortBy } from '../../../../simulator/data/collections.ts'
+import { joinPhrases } from '../../../../simulator/data/format.ts'
 import { describeFault } from '../../../../simulator/faults/describe.ts'
 import type { Fault } from '../../../../simulator/faults/fault.ts'
 import { isRecovery } from '../../../../simulator/faults/recovery.ts'

@@ -1,8 +1,8 @@
 // Compares the members that each server reports with the operator's list. Clients would notice a
 // wrong list only after further failures, when a majority is counted wrongly.
 
-import { joinPhrases } from '../../../../../failures/explain/event-text.ts'
 import { equal } from '../../../../../simulator/data/equal.ts'
+import { joinPhrases } from '../../../../../simulator/data/format.ts'
 import type { Micros } from '../../../../../simulator/kernel/time.ts'
 import type { Client, MembersCall } from '../client.ts'
 
