@@ -651,7 +651,7 @@ it('the probe does nothing outside the simulator', () => {
 })
 
 it.each([
-  [() => program('./srever.ts'), /at .*test.programs.srever\.ts, got no such file/],
+  [() => program('./srever.ts'), /at .*test.real-code.programs.srever\.ts, got no such file/],
   [() => program(writeTempFile('\nlet let')), /main\.js:2, but/],
   [() => inlineProgram('', { evn: {} } as object), /'evn' .* Did you mean 'env'/],
   [() => inlineProgram('', { env: { PORT: 7 } } as object), /env.PORT of .* a string/],
