@@ -35,7 +35,7 @@ describe('the built package', { tags: 'slow' }, () => {
 })
 
 // A chunk of the build may mix modules, so the layers of the source do not guarantee this.
-it.each(['engine', 'lightcone', 'course', 'explore/recording/playable-scenario'])(
+it.each(['engine', 'lightcone', 'course', 'failures/recording/playable-scenario'])(
   'the built %s imports nothing from Node.js, so that a browser can run it',
   (entry) => {
     const files = new Set([join(builtPackage(), 'dist', `${entry}.js`)])

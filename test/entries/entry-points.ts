@@ -8,7 +8,7 @@ const sources = fileURLToPath(new URL('../../src/', import.meta.url))
 export const entryPoints = [
   'lightcone.ts',
   'course.ts',
-  'testing/fast-check.ts',
+  'front-ends/testing/fast-check.ts',
   ...readdirSync(`${sources}entries`)
     .filter((file) => file.endsWith('.ts'))
     .map((file) => `entries/${file}`),

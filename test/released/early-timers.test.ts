@@ -3,8 +3,8 @@
 
 import { cpSync, readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { BuiltCommand } from '../cli/built-command.ts'
-import { listHashes, runInlineTests } from '../cli/inline-project.ts'
+import { BuiltCommand } from '../front-ends/cli/built-command.ts'
+import { listHashes, runInlineTests } from '../front-ends/cli/inline-project.ts'
 
 const folder = 'test/released/059eb116a/timers'
 const read = (name: string) => readFileSync(`${folder}/${name}`, 'utf8')

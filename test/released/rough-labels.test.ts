@@ -3,8 +3,8 @@
 
 import { readFileSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
-import { BuiltCommand } from '../cli/built-command.ts'
-import { runInlineTests } from '../cli/inline-project.ts'
+import { BuiltCommand } from '../front-ends/cli/built-command.ts'
+import { runInlineTests } from '../front-ends/cli/inline-project.ts'
 
 const read = (path: string) => readFileSync(`test/released/${path}`, 'utf8')
 

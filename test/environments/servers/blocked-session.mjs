@@ -1,7 +1,7 @@
 // Starts both servers, leaves a backend stopped in a lock wait, and then waits to be killed.
 
-import { postgres, redis } from '../../dist/entries/databases.js'
-import { simulated } from '../../dist/entries/inline.js'
+import { postgres, redis } from '../../../dist/entries/databases.js'
+import { simulated } from '../../../dist/entries/inline.js'
 import { connect, schema } from './plain-servers.mjs'
 
 const setup = async (connectionString) => (await connect({ connectionString })).query(schema)

@@ -39,7 +39,7 @@ function openLazyPostgres() {
 }
 
 const client = library === 'ioredis' ? await openStalledRedis() : openLazyPostgres()
-const { allowRealServers, simulated } = await import('../../dist/entries/inline.js')
+const { allowRealServers, simulated } = await import('../../../dist/entries/inline.js')
 allowRealServers()
 await simulated({ seeds: 3, corpus: false }, async (sim) => {
   await sim.sleep(1)

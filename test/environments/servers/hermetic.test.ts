@@ -1,4 +1,4 @@
-import '../../dist/front-ends/simulated/hermetic.js'
+import '../../../dist/front-ends/simulated/hermetic.js'
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import { Redis } from 'ioredis'

@@ -91,7 +91,7 @@ it('serves a setup that blocks its thread, and reports what it refuses', async (
 it('works in a plain scenario with run on two threads, replay and explain', async () => {
   const folder = createFolder()
   const lightcone = (...args) =>
-    promisify(execFile)(process.execPath, [resolve('../../dist/cli/main.js'), ...args], {
+    promisify(execFile)(process.execPath, [resolve('../../../dist/cli/main.js'), ...args], {
       cwd: folder,
     }).catch((error) => error)
   const scenario = resolve('counter/scenario.ts')
@@ -117,8 +117,8 @@ it('writes a service whose test fails until its comment is followed', async () =
   const folder = createFolder()
   mkdirSync(`${folder}/node_modules`)
   const packages = {
-    lightcone: '../..',
-    vitest: '../../node_modules/vitest',
+    lightcone: '../../..',
+    vitest: '../../../node_modules/vitest',
     pg: 'node_modules/pg',
   }
   for (const [name, path] of Object.entries(packages))
@@ -137,12 +137,12 @@ it('writes a service whose test fails until its comment is followed', async () =
       `${folder}/bank/${file}`,
       readFileSync(`${folder}/bank/${file}`, 'utf8').replace(from, to),
     )
-  await runNode('../../dist/cli/main.js', 'new', 'bank', '--service')
+  await runNode('../../../dist/cli/main.js', 'new', 'bank', '--service')
   edit('bank.test.mjs', 'seeds: 30', 'seeds: 30, budget: 1')
-  const failed = await runNode('../../node_modules/vitest/vitest.mjs', 'run')
+  const failed = await runNode('../../../node_modules/vitest/vitest.mjs', 'run')
   expect(failed.stderr).toContain('insert into deposits')
   edit('bank.test.mjs', 'key text', 'key text unique')
   edit('bank.mjs', '($1, $2)', '($$1, $$2) on conflict (key) do nothing')
   edit('bank.test.mjs', 'seeds: 30', `replay: '${/Saved as (\S+),/.exec(failed.stderr)[1]}'`)
-  expect(await runNode('../../node_modules/vitest/vitest.mjs', 'run')).not.toHaveProperty('code')
+  expect(await runNode('../../../node_modules/vitest/vitest.mjs', 'run')).not.toHaveProperty('code')
 })

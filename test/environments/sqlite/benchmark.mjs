@@ -1,8 +1,8 @@
 // Measures the CPU time of a one-row commit in a program, at two sizes of the database.
 
 import { fileURLToPath } from 'node:url'
-import { program } from '../../dist/entries/host.js'
-import { Simulation, scenario, seconds } from '../../dist/lightcone.js'
+import { program } from '../../../dist/entries/host.js'
+import { Simulation, scenario, seconds } from '../../../dist/lightcone.js'
 import './build.mjs'
 import { betterSqlite3 } from './drivers.mjs'
 

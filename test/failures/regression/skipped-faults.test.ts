@@ -193,7 +193,7 @@ describe('a pin after healAt', () => {
     ],
   ])('stays if %s explains it', ([, change, pinned]) => {
     const skip = (scenario: Scenario) =>
-      skipLatePins(scenario, simulate(scenario, { plan: pinned }), {})
+      skipLatePins(scenario, simulate(scenario, { plan: pinned }))
     expect(skip(fix)).not.toBeNull()
     expect(skip({ ...fix, ...change })).toBeNull()
   })

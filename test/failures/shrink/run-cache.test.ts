@@ -26,7 +26,7 @@ it('a cached run equals a new one, for any end and event limit', () => {
       for (const limit of [events - 1, lock.events, events, events - 1]) {
         const variant = { ...plan, faults, until }
         const expected = simulate({ ...restricted, events: limit }, { plan: variant })
-        expect(summarize(cache.get(variant, undefined, limit).run)).toEqual(summarize(expected))
+        expect(summarize(cache.get(variant, limit).run)).toEqual(summarize(expected))
       }
 })
 

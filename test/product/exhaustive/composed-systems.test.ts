@@ -67,7 +67,7 @@ it('check finds early-ack', { timeout }, () => {
 it('shrinks install-twice to a few faults if its crash is one of dozens', { timeout }, () => {
   const planted = plant('install-twice')
   const plan = findGuidedPlan('install-twice', (search, number) => {
-    const { until: _, ...rough } = search.recordPlan(number, {})
+    const { until: _, ...rough } = search.recordPlan(number)
     if (rough.faults.length < 40) return undefined
     const { sent } = simulate(planted, { plan: rough, recordSent: true })
     // The mover forgets what it has installed in its next step.

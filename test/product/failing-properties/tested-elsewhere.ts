@@ -1,15 +1,15 @@
 /** For each test file, the exported properties that it makes fail. The list is model-labelled. */
 export const testedElsewhere: Readonly<Record<string, string>> = {
-  'simulator/checkers/always': 'alwaysStep alwaysWithMemory sometimes',
-  'simulator/checkers/eventually': 'eventuallyAlways',
-  'exhaustive/checkpoint-lease': 'oneTurnAtATime',
-  'exhaustive/kafka': 'strongIsr weakIsr',
-  'problems/atomic-commit': 'commitAgreement commitIfAllVotedYes noReversal',
-  'problems/authenticated-messages': 'onlySentIsAccepted',
-  'problems/commit-progress': 'allDecideAfterRepair',
-  'problems/consensus': 'everyoneDecides validity',
-  'swarm-tests': 'followersKeepEntries readsAreConfirmed',
-  'problems/ledger': 'moneyConserved',
+  'simulator/properties/always': 'alwaysStep alwaysWithMemory sometimes',
+  'simulator/properties/eventually': 'eventuallyAlways',
+  'product/exhaustive/checkpoint-lease': 'oneTurnAtATime',
+  'product/exhaustive/kafka': 'strongIsr weakIsr',
+  'protocols/problems/atomic-commit': 'commitAgreement commitIfAllVotedYes noReversal',
+  'protocols/problems/authenticated-messages': 'onlySentIsAccepted',
+  'protocols/problems/commit-progress': 'allDecideAfterRepair',
+  'protocols/problems/consensus': 'everyoneDecides validity',
+  'protocols/swarm-tests': 'followersKeepEntries readsAreConfirmed',
+  'protocols/problems/ledger': 'moneyConserved',
   protocols: `acceptorPromisesKept commitIndexGrows everyServerCatchesUp latestConfigurationIsUsed
     leadersAreMembers leadersHaveVotes majoritiesCommit matchIndexIsTrue multiPaxosPromisesKept
     multiPaxosStatesAgree noReadQuorumIsStale nobodyIsDeposed paxosPromisesKept raftStatesAgree
@@ -41,5 +41,5 @@ export const testedElsewhere: Readonly<Record<string, string>> = {
   'catalogue/systems/zookeeper/zab/invariants': 'acknowledgedIsLogged epochPromisesAreKept',
   'catalogue/systems/zookeeper/zab/properties': `committedLogDurability globalPrimaryOrder integrity leadership
     localPrimaryOrder monotonicRead primaryIntegrity processConsistency`,
-  'problems/workloads/lock-properties': 'fencingTokensIncrease oneHolderAtATime',
+  'protocols/problems/workloads/lock-properties': 'fencingTokensIncrease oneHolderAtATime',
 }

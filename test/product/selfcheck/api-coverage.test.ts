@@ -44,7 +44,7 @@ function listFields(path: string, names: RegExp): string[] {
 
 /** Lists the values of `type` in `Property` and in its `Rule`. */
 function listPropertyTypes(): string[] {
-  const nodes = parseSimulatorFile('checkers/property.ts')
+  const nodes = parseSimulatorFile('properties/property.ts')
   const fields = nodes.filter(
     ({ type, key }) => type === 'TSPropertySignature' && getName(key) === 'type',
   )

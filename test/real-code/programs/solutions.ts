@@ -50,7 +50,7 @@ export function createScenario(
   const [every, lastFor] = [ms(150), [ms(5), ms(100)] as const]
   return scenario({
     title: workload,
-    ...maelstrom(`../../examples/maelstrom/${file}.js`, {
+    ...maelstrom(`../../../examples/maelstrom/${file}.js`, {
       workload,
       program,
       operations,

@@ -53,7 +53,7 @@ describe.for(cells)('%s, set by %s,', ([name, way]) => {
     const { deliveries } = new AllowedFaults(subject)
     const search = new GuidedSearch(subject)
     const plans = runNumbers
-      .map((number) => restrictPins(subject, search.recordPlan(number, {}), deliveries))
+      .map((number) => restrictPins(subject, search.recordPlan(number), deliveries))
       .sort((a, b) => (b.pins?.length ?? 0) - (a.pins?.length ?? 0))
     for (const plan of plans.slice(0, 4))
       expect(

@@ -53,7 +53,7 @@ const createScenario = (faults) =>
 
 function recordPlans(subject, length) {
   const search = new GuidedSearch(subject)
-  return Array.from({ length }, (_, index) => search.recordPlan(index + 1, {}))
+  return Array.from({ length }, (_, index) => search.recordPlan(index + 1))
 }
 
 const listFaults = ({ faults }, type) => faults.filter(({ fault }) => fault.type === type)

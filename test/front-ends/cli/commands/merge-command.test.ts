@@ -138,7 +138,7 @@ describe('shard result files', () => {
 it('a run on one machine loads none of the distributed code', { tags: 'slow' }, async () => {
   await command.run(['run', 'small', '--seeds', '2'], { coverage: 'coverage' })
   const loaded = command.loadedSources('coverage')
-  expect(loaded).toContain('runner/campaign/parallel-campaign.ts')
+  expect(loaded).toContain('platform/runner/campaign/parallel-campaign.ts')
   expect(
     loaded.filter((path) =>
       /distributed\/|campaign-log|(merge|worker)-command|(shard|queued|continuous)-run/.test(path),

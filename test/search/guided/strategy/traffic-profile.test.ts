@@ -42,7 +42,7 @@ it('the first guided faults of a short test do not depend on its time limit', as
       ({ scenario }) => {
         const search = new GuidedSearch(scenario)
         return [2, 3, 4, 5, 6, 7, 8, 9].map((number) => {
-          const { faults, pins = [] } = search.recordPlan(number, {})
+          const { faults, pins = [] } = search.recordPlan(number)
           return [faults.find(({ fault }) => fault.type === 'partition'), pins[0]]
         })
       },
