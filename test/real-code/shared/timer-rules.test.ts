@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { runOnce } from '../inline/run-once.ts'
 import { runProgram, writeTempFile } from '../programs/inline-programs.ts'
-import { runProbes } from '../programs/timer-probes.mjs'
+import { runProbes } from './timer-probes.mjs'
 
 function writeScript(): string {
   const probes = readFileSync(new URL('timer-probes.mjs', import.meta.url), 'utf8')

@@ -4,7 +4,7 @@ import { program } from 'lightcone/host'
 import type { Sim } from 'lightcone/inline'
 import { describe, expect, it } from 'vitest'
 import { catchFailure, runOnce } from '../../inline/run-once.ts'
-import { callServer, runClient, unused, used } from '../../programs/describe/timeout-clients.mjs'
+import { callServer, runClient, unused, used } from './timeout-clients.mjs'
 
 const file = `${import.meta.dirname}/timeout-clients.mjs`
 

@@ -8,7 +8,7 @@ import { type Sim, simulated } from 'lightcone/inline'
 import { describe, expect, test } from 'vitest'
 import { explainWithinBudget } from '../../../../src/platform/runner/reports/budgeted-explanation.ts'
 import { emptyFolder, inlineProgram, writeProject } from '../../programs/inline-programs.ts'
-import * as loops from '../../programs/loop/endless-loops.mjs'
+import * as loops from './endless-loops.mjs'
 
 const loopsFile = join(import.meta.dirname, 'endless-loops.mjs')
 const lines = readFileSync(loopsFile, 'utf8').split('\n')
