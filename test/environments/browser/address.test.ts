@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { BuiltCommand } from '../../front-ends/cli/built-command.ts'
 import { readCopied } from './clipboard.ts'
 import { lowScreen, openReport } from './opened-report.ts'
-import { openChromium } from './page.ts'
+import { openChromium, reloadPage } from './page.ts'
 
 let browser: Browser
 const command = new BuiltCommand()
@@ -35,7 +35,7 @@ async function press(page: Page, ...keys: string[]): Promise<void> {
 async function reload(page: Page): Promise<void> {
   const link = await readCopied(page, 'copied', () => press(page, 'y'))
   await expect.poll(() => page.url()).toBe(link)
-  await page.reload()
+  await reloadPage(page)
   await page.waitForSelector('h1')
 }
 

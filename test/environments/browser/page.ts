@@ -14,6 +14,21 @@ export async function openChromium(): Promise<Browser> {
 }
 
 /**
+ * The page's address. Unlike `page.url()`, it includes the effect of the latest input: Chromium may
+ * confirm a key press before its browser process learns of the address that the handler wrote.
+ */
+export function readAddress(page: Page): Promise<string> {
+  return page.evaluate<string>('location.href')
+}
+
+/** Loads the page's address again. Directly after a key press, `page.reload()` may load an older one. */
+export async function reloadPage(page: Page): Promise<void> {
+  // The reply reaches the browser process after all earlier changes of the address.
+  await readAddress(page)
+  await page.reload()
+}
+
+/**
  * One classic script for the browser, made of an ES module and all it imports; its exports become
  * properties of the global `bundled`.
  *

@@ -5,7 +5,7 @@ import type { Browser, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { BuiltCommand } from '../../front-ends/cli/built-command.ts'
 import { findSeriousIssues } from './accessibility.ts'
-import { openChromium } from './page.ts'
+import { openChromium, readAddress, reloadPage } from './page.ts'
 
 let browser: Browser
 let command: BuiltCommand
@@ -104,7 +104,7 @@ test('messages can be dropped, duplicated and delayed, and the run rewound and s
   await getButton('requestVote from n1 to n4').locator('.target').click()
   await click('Duplicate')
   expect(await getButton('requestVote from n1 to n4').count()).toBe(2)
-  const link = page.url()
+  const link = await readAddress(page)
   while (!(await readNode('n1'))!.includes('leader')) await click('Step')
   expect(await getButton('requestVote from n1 to n2').count()).toBe(1)
   await click('Back')
@@ -345,7 +345,7 @@ export default scenario({ title: 'Cart', nodes: { a: cart() }, until: seconds(2)
 test('Paxos chooses between red and blue, also in a shared link', async () => {
   await playStory('site/paxos.html', 'A chosen value stays chosen', 2)
   await press('h')
-  await page.reload()
+  await reloadPage(page)
   expect(await readAll('.protocol td:first-of-type .play-value')).toEqual(['red', 'blue'])
   expect(await getNode('n4').locator('circle').first().getAttribute('fill')).toBe('var(--hue-red)')
   expect(await getButton('accept 1.n2 red from n2 to n5').count()).toBe(1)
@@ -406,7 +406,7 @@ test.each([
     }
     const violation = await page.getByRole('alert').locator('b').textContent()
     await press('h')
-    await page.reload()
+    await reloadPage(page)
     expect(await readAll('.play-properties .bad')).toContain(violation)
   },
   180_000,
@@ -416,6 +416,7 @@ test('a link of 4a29182 opens its moment', async () => {
   const [file, fragment] = readFileSync('test/released/4a29182/playground-link.txt', 'utf8')
     .trim()
     .split('#')
+  await page.goto('about:blank')
   await page.goto(`${getUrl(`site/${file}`)}#${fragment}`)
   expect(await getTime()).toBe(25_208)
   expect(await readNode('n2')).toContain('down')
@@ -446,7 +447,7 @@ test.each(['Show me', 'Why not give up waiting?'])(
     await press('n', 'n', 'ArrowRight', 'h')
     const readStep = async () => [await getTime(), await readAll('.play-card')]
     const shared = await readStep()
-    const link = page.url()
+    const link = await readAddress(page)
     await skipStory()
     const end = await readAll('.play-card')
     await page.goto('about:blank')
@@ -479,7 +480,7 @@ test('a story goes on after Back and a reload, with the caption of the time that
   await click('Back')
   const time = await getTime()
   await expect.poll(() => decodeURIComponent(page.url())).toContain(`"time":${time},`)
-  await page.reload()
+  await reloadPage(page)
   expect([await getTime(), await readCard()]).toEqual([time, expect.stringContaining('1/')])
   await page.getByLabel('Speed').selectOption('64')
   await click('Play')

@@ -13,7 +13,7 @@ import { findSeriousIssues } from './accessibility.ts'
 import { readCopied } from './clipboard.ts'
 import { readLabels } from './legibility.ts'
 import { openReport } from './opened-report.ts'
-import { openChromium } from './page.ts'
+import { openChromium, reloadPage } from './page.ts'
 
 let browser: Browser
 let command: BuiltCommand
@@ -232,7 +232,7 @@ test('a what-if branch has the same hash as in Node.js, and its URL restores it'
   expect(simulate(scenario, { plan }).hash).toBe(hash)
 
   const event = await page.getByRole('slider', { name: 'Event' }).getAttribute('aria-valuetext')
-  await page.reload()
+  await reloadPage(page)
   await page.waitForSelector('.branch-hash')
   expect(await page.locator('.branch-hash').textContent()).toBe(hash)
   expect(await page.getByRole('slider', { name: 'Event' }).getAttribute('aria-valuetext')).toBe(
@@ -445,7 +445,7 @@ test('keys reorder and hide lanes and enlarge the font, and the URL keeps these 
   expect(await lanes()).toEqual(left)
   await page.keyboard.press('b')
   await page.waitForURL(/size=large/)
-  await page.reload()
+  await reloadPage(page)
   await page.waitForSelector('[data-size=large] .lane-names b')
   expect(await lanes()).toEqual(left)
   await page.getByRole('button', { name: '1 hidden' }).click()

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { BuiltCommand } from '../../front-ends/cli/built-command.ts'
 import { courseFiles, solution } from '../../front-ends/learn/grading/counting-course.ts'
 import { findMarkedLine, throwingAnswers } from '../../front-ends/learn/grading/throwing-answers.ts'
-import { openChromium } from './page.ts'
+import { openChromium, reloadPage } from './page.ts'
 
 const course = {
   'course.md': '# A small course\n\n## Time\n\n- [Two ways](two-ways)\n',
@@ -105,7 +105,7 @@ test('a course opens from disk and grades answers in the page', async () => {
   await page.getByRole('button', { name: 'Back to the exercise' }).click()
   expect(await page.getByText('round trip').count()).toBe(1)
   await page.getByRole('link', { name: 'A small course' }).click()
-  await page.reload()
+  await reloadPage(page)
   await expect.poll(() => page.getByText('All exercises are done').count()).toBe(1)
   expect(problems).toEqual([])
 })
