@@ -4,7 +4,7 @@ import type { Browser, BrowserContext } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { BuiltCommand } from '../../front-ends/cli/built-command.ts'
 import { findSeriousIssues } from './accessibility.ts'
-import { openChromium } from './page.ts'
+import { openChromium, reloadPage } from './page.ts'
 import { buildSite, createZip, readZip, Student, solved, starter, unsolved } from './student.ts'
 
 let browser: Browser
@@ -36,7 +36,15 @@ afterAll(async () => {
 async function openTab(name: string): Promise<Student> {
   const tab = new Student(await context.newPage(), url)
   await tab.open(name)
+  await waitForEqualStorage()
   return tab
+}
+
+/** Each tab has a copy of the storage, which receives the writes of other tabs with a delay. */
+async function waitForEqualStorage(): Promise<void> {
+  const read = 'JSON.stringify(Object.entries(localStorage).sort())'
+  const readCopies = () => Promise.all(context.pages().map((page) => page.evaluate(read)))
+  await expect.poll(async () => new Set(await readCopies()).size).toBe(1)
 }
 
 const formatProgress = (done: string[], hints = {}) =>
@@ -127,18 +135,27 @@ describe('editing', () => {
     const countFailures = () => page.locator('.verdict.failed').count()
     await student.solve('time/one')
     const other = await openTab('time/one')
-    for (const change of [
-      () => student.click('Restore the answer that passed'),
-      () => student.click('Start over'),
-      () => other.type('// From another tab'),
+    // A change that is still in flight would arrive between the keys of the next one.
+    const expectInBothTabs = (text: string) =>
+      expect
+        .poll(() => Promise.all([student.readEditor(), other.readEditor()]))
+        .toEqual([text, text])
+    for (const [change, text] of [
+      [() => student.click('Restore the answer that passed'), solved],
+      [() => student.click('Start over'), starter],
+      [() => other.type('// From another tab'), '// From another tab'],
       // Moving the cursor makes the edit a step of its own in the history.
-      () => page.keyboard.press('ArrowUp').then(() => page.keyboard.press('x')),
-    ]) {
+      [
+        () => page.keyboard.press('ArrowUp').then(() => page.keyboard.press('x')),
+        unsolved.replace('export', 'xexport'),
+      ],
+    ] as const) {
       await student.type(unsolved)
       await page.keyboard.press('Control+Enter')
       await page.waitForSelector('[aria-busy=false] .verdict.failed')
-      await expect.poll(() => other.readEditor()).toBe(unsolved)
+      await expectInBothTabs(unsolved)
       await change()
+      await expectInBothTabs(text)
       await expect.poll(countFailures).toBe(0)
     }
     await page.keyboard.press('ControlOrMeta+z')
@@ -183,6 +200,7 @@ describe('two tabs', () => {
     const other = await openTab('time/two')
     await Promise.all([student.solve('time/one'), other.solve('time/two')])
     await Promise.all([student.click('Give me a hint'), other.click('Give me a hint')])
+    await waitForEqualStorage()
     await student.reload('contents')
     expect(JSON.parse(readZip(await student.download())['progress.json']!)).toMatchObject({
       done: ['time/one', 'time/two'],
@@ -197,8 +215,8 @@ describe('two tabs', () => {
     )
     await deaf.open('time/one')
     await student.type(unsolved)
-    await student.page.close()
     await expect.poll(() => deaf.page.evaluate('JSON.stringify(localStorage)')).toContain('guess')
+    await student.page.close()
     await deaf.type('// Late')
     await deaf.reload('time/one')
     expect(await deaf.readVersions()).toEqual([unsolved])
@@ -418,7 +436,7 @@ describe('a background check that does not end', () => {
 
   test('is repeated after a reload only if it had just begun', async () => {
     await importEndless()
-    await student.page.reload()
+    await reloadPage(student.page)
     await waitForCheck()
     await student.page.clock.fastForward('00:05')
     await student.page.clock.resume()
