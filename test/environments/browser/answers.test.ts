@@ -4,7 +4,7 @@ import type { Browser, BrowserContext } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { BuiltCommand } from '../../front-ends/cli/built-command.ts'
 import { findSeriousIssues } from './accessibility.ts'
-import { openChromium, reloadPage } from './page.ts'
+import { openChromium } from './page.ts'
 import { buildSite, createZip, readZip, Student, solved, starter, unsolved } from './student.ts'
 
 let browser: Browser
@@ -436,7 +436,7 @@ describe('a background check that does not end', () => {
 
   test('is repeated after a reload only if it had just begun', async () => {
     await importEndless()
-    await reloadPage(student.page)
+    await student.page.reload()
     await waitForCheck()
     await student.page.clock.fastForward('00:05')
     await student.page.clock.resume()

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { BuiltCommand } from '../../front-ends/cli/built-command.ts'
 import { verdictTable } from '../../front-ends/learn/answers/verdict-table.ts'
 import { courseFiles, solution } from '../../front-ends/learn/grading/counting-course.ts'
-import { openChromium, reloadPage } from './page.ts'
+import { openChromium } from './page.ts'
 
 interface Verdict {
   readonly passed: boolean
@@ -91,11 +91,11 @@ test.each([
     await tab.addInitScript(
       "addEventListener('pagehide', (event) => event.stopImmediatePropagation())",
     )
-    await reloadPage(tab)
+    await tab.reload()
   }
   await startCheck(tab, `/(a+)+b/.test('a'.repeat(99))\n${solution}`)
   await tab.locator('[aria-busy=true]').waitFor()
-  await reloadPage(tab)
+  await tab.reload()
   await tab.getByLabel('Your file').press('Control+Enter')
   if (crashes) {
     expect(await readVerdict(tab)).toContain('too much memory')
