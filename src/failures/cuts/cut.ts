@@ -1,7 +1,7 @@
 // A cut removes a period from a run. This file draws cuts, and applies them to the inputs that are
 // known before the run: its faults and operations.
 
-import type { ScenarioLimits } from '../../search/fault-model/scenario-limits.ts'
+import type { ScenarioLimits } from '../../search/fault-model/fault-model.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { drawLogUniform, sortByTime } from '../../simulator/faults/generator.ts'
 import { getEndTime, isRecovery } from '../../simulator/faults/recovery.ts'

@@ -5,7 +5,7 @@
 // A spliced run proves nothing. It yields an ordinary plan, which the caller must run and check.
 
 import type { OutageLimiter } from '../../search/fault-model/outage-limiter.ts'
-import { getStartTime, getThinkTime } from '../../search/fault-model/scenario-limits.ts'
+import { getStartTime, getThinkTime } from '../../search/fault-model/fault-model.ts'
 import { increment, mapValues, partitionPoint } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Delay, NodeId } from '../../simulator/node/context.ts'

@@ -1,4 +1,4 @@
-import { AllowedFaults } from '../../search/fault-model/allowed-faults.ts'
+import { AllowedFaults } from '../../search/fault-model/fault-templates.ts'
 import { parseGuidedRunNumber } from '../../search/runs/run-name.ts'
 import { faultTraits } from '../../simulator/faults/traits.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'

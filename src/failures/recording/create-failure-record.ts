@@ -1,4 +1,4 @@
-import { listDatabases } from '../../search/fault-model/allowed-faults.ts'
+import { listDatabases } from '../../search/fault-model/fault-templates.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { prepareReport } from '../../simulator/kernel/report-runs.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'

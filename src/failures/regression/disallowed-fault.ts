@@ -4,7 +4,7 @@
 // adds a note to a failure, and a fault counts as allowed in case of doubt.
 
 import { allowedFaults } from '../../search/campaign/batch.ts'
-import { AllowedFaults, listPrograms } from '../../search/fault-model/allowed-faults.ts'
+import { AllowedFaults, listPrograms } from '../../search/fault-model/fault-templates.ts'
 import { findExcess, getChangeTraits, LinkTable } from '../../search/fault-model/link-table.ts'
 import { breaksLinkRules } from '../../search/fault-model/pin-correction.ts'
 import { getActionDuration, isFaultAction } from '../../simulator/faults/call-fault.ts'

@@ -2,7 +2,7 @@
 // number, or an added write changes which part of the unsynced data a crash keeps. Such a run looks
 // like a fix. The plans here aim the fault again, and only as the scenario's own search could.
 
-import type { ScenarioLimits } from '../../search/fault-model/scenario-limits.ts'
+import type { ScenarioLimits } from '../../search/fault-model/fault-model.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { getActionDuration } from '../../simulator/faults/call-fault.ts'
 import type { CallAction, CallFault, Fault } from '../../simulator/faults/fault.ts'

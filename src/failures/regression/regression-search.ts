@@ -13,7 +13,7 @@
 
 import { listWork, scheduleCampaign } from '../../search/campaign/stages.ts'
 import { keepLinkRules } from '../../search/fault-model/pin-correction.ts'
-import { ScenarioLimits } from '../../search/fault-model/scenario-limits.ts'
+import { ScenarioLimits } from '../../search/fault-model/fault-model.ts'
 import { runOverheads } from '../../search/runs/run-costs.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import { listPlanNodes, type Plan } from '../../simulator/simulation/scenario/plan.ts'

@@ -4,7 +4,7 @@
 // skip could hide the bug, so a fault stays in case of doubt.
 
 import { allowedFaults } from '../../search/campaign/batch.ts'
-import { AllowedFaults } from '../../search/fault-model/allowed-faults.ts'
+import { AllowedFaults } from '../../search/fault-model/fault-templates.ts'
 import {
   getFaultsEnd,
   indexLinkPins,
@@ -12,7 +12,7 @@ import {
   restrictPin,
 } from '../../search/fault-model/late-pins.ts'
 import { getChangeTraits, getLatencyMax, LinkTable } from '../../search/fault-model/link-table.ts'
-import { ScenarioLimits } from '../../search/fault-model/scenario-limits.ts'
+import { ScenarioLimits } from '../../search/fault-model/fault-model.ts'
 import { getOriginalSeed, parseGuidedRunNumber } from '../../search/runs/run-name.ts'
 import { filterByGeneratorBudgets, isTemporaryOutage } from '../../simulator/faults/admission.ts'
 import { describeFault } from '../../simulator/faults/describe.ts'

@@ -3,7 +3,7 @@
 // counts only as an ordinary plan that the scenario allows now.
 
 import { keepLinkRules } from '../../search/fault-model/pin-correction.ts'
-import { ScenarioLimits } from '../../search/fault-model/scenario-limits.ts'
+import { ScenarioLimits } from '../../search/fault-model/fault-model.ts'
 import { listPlanNodes, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'

@@ -2,8 +2,8 @@
 // tied to calls or at their times, and then with other timing and other seeds.
 
 import type { AllowedDeliveries } from '../../search/fault-model/allowed-deliveries.ts'
-import { AllowedFaults } from '../../search/fault-model/allowed-faults.ts'
-import { isNoFurtherOut, type ScenarioLimits } from '../../search/fault-model/scenario-limits.ts'
+import { AllowedFaults } from '../../search/fault-model/fault-templates.ts'
+import { isNoFurtherOut, type ScenarioLimits } from '../../search/fault-model/fault-model.ts'
 import { mapValues } from '../../simulator/data/collections.ts'
 import { atCall, isFaultAction } from '../../simulator/faults/call-fault.ts'
 import type { CallAction, CallFault, Fault, TimedFault } from '../../simulator/faults/fault.ts'

@@ -1,6 +1,6 @@
 import { indexLinkPins, mayEndFaults } from '../../search/fault-model/late-pins.ts'
 import { breaksLinkRules } from '../../search/fault-model/pin-correction.ts'
-import type { ScenarioLimits } from '../../search/fault-model/scenario-limits.ts'
+import type { ScenarioLimits } from '../../search/fault-model/fault-model.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { extendsAnyFault, isRecovery } from '../../simulator/faults/recovery.ts'

@@ -9,8 +9,8 @@ import {
   AllowedFaults,
   hasMovableFaults,
   isMovable,
-} from '../../search/fault-model/allowed-faults.ts'
-import { redrawWorkload } from '../../search/fault-model/scenario-limits.ts'
+} from '../../search/fault-model/fault-templates.ts'
+import { redrawWorkload } from '../../search/fault-model/fault-model.ts'
 import { ConfirmedRun, createVariant, type Variant } from '../../search/guided/confirmed-run.ts'
 import {
   findGlue,

@@ -2,7 +2,7 @@
 // therefore share their runs, each of which records all that any of them needs. A run of handlers
 // or async code costs less than its recording, so only its first few trials are recorded.
 
-import { listPrograms } from '../../search/fault-model/allowed-faults.ts'
+import { listPrograms } from '../../search/fault-model/fault-templates.ts'
 import { hasProcesses } from '../../search/runs/base-plan.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'

@@ -1,5 +1,5 @@
 import { keepLinkRules } from '../../search/fault-model/pin-correction.ts'
-import { ScenarioLimits } from '../../search/fault-model/scenario-limits.ts'
+import { ScenarioLimits } from '../../search/fault-model/fault-model.ts'
 import { Random } from '../../simulator/kernel/random.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'

@@ -8,7 +8,7 @@
 //
 // The passes are deterministic, so an interrupted search can resume from its `TrialLog`.
 
-import { listDatabases, listPrograms } from '../../search/fault-model/allowed-faults.ts'
+import { listDatabases, listPrograms } from '../../search/fault-model/fault-templates.ts'
 import { hasOwnRules, listLastingChanges } from '../../search/fault-model/link-table.ts'
 import { getOriginalSeed } from '../../search/runs/run-name.ts'
 import { serialize } from '../../simulator/data/serialize.ts'

@@ -1,4 +1,4 @@
-import { isNoFurtherOut } from '../../search/fault-model/scenario-limits.ts'
+import { isNoFurtherOut } from '../../search/fault-model/fault-model.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { getEndTime } from '../../simulator/faults/recovery.ts'
 import {

@@ -6,7 +6,7 @@ import {
   getStartTime,
   getThinkTime,
   type ScenarioLimits,
-} from '../../search/fault-model/scenario-limits.ts'
+} from '../../search/fault-model/fault-model.ts'
 import { groupBy, sortBy } from '../../simulator/data/collections.ts'
 import { deserialize, serialize } from '../../simulator/data/serialize.ts'
 import { isRecovery } from '../../simulator/faults/recovery.ts'

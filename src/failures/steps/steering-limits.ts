@@ -1,7 +1,7 @@
 // A steered run may do to a message what a guided run may, or what its link does by itself or while a
 // prescribed fault degrades it. Anything more could make correct code fail.
 
-import { AllowedFaults } from '../../search/fault-model/allowed-faults.ts'
+import { AllowedFaults } from '../../search/fault-model/fault-templates.ts'
 import { getFaultsEnd, indexLinkPins, restrictPin } from '../../search/fault-model/late-pins.ts'
 import {
   type DeliveryBounds,
@@ -10,7 +10,7 @@ import {
   listLinkFaults,
 } from '../../search/fault-model/link-table.ts'
 import { OutageLimiter } from '../../search/fault-model/outage-limiter.ts'
-import { ScenarioLimits } from '../../search/fault-model/scenario-limits.ts'
+import { ScenarioLimits } from '../../search/fault-model/fault-model.ts'
 import { getOrCreate, groupBy } from '../../simulator/data/collections.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { faultTraits, getDuration } from '../../simulator/faults/traits.ts'

@@ -3,7 +3,7 @@
 // does not need. It then removes the pins that make no difference, and separates the disturbances that
 // the bug needs from those that only shorten the run.
 
-import { ScenarioLimits } from '../../search/fault-model/scenario-limits.ts'
+import { ScenarioLimits } from '../../search/fault-model/fault-model.ts'
 import { getSteeredEventCost } from '../../search/runs/run-costs.ts'
 import { sumBy } from '../../simulator/data/collections.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'

@@ -7,7 +7,7 @@
 // fault, and a partition as short as those that the scenario generates suffices: correct code has to
 // tolerate that one. It may still fail in a longer silence.
 
-import { AllowedFaults } from '../../search/fault-model/allowed-faults.ts'
+import { AllowedFaults } from '../../search/fault-model/fault-templates.ts'
 import { getOrCreate, groupBy } from '../../simulator/data/collections.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'

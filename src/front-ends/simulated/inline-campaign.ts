@@ -28,7 +28,7 @@ import {
   scheduleCampaign,
   type Work,
 } from '../../search/campaign/stages.ts'
-import { hasAimableFaults } from '../../search/fault-model/allowed-faults.ts'
+import { hasAimableFaults } from '../../search/fault-model/fault-templates.ts'
 import { kindsBeforeSeeds, type SearchKind, searchStages } from '../../search/runs/run-kinds.ts'
 import { formatRunName, formatRunSubject, namesSearch } from '../../search/runs/run-name.ts'
 import type { RunSequence } from '../../search/runs/run-sequence.ts'

@@ -4,7 +4,7 @@ import { type FaultGenerator, type Span, sortByTime } from '../../simulator/faul
 import { getEndTime } from '../../simulator/faults/recovery.ts'
 import { faultTraits } from '../../simulator/faults/traits.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
-import { type FaultTemplate, stopsNode } from '../fault-model/allowed-faults.ts'
+import { type FaultTemplate, stopsNode } from '../fault-model/fault-templates.ts'
 import { drawDuration, type RunContext } from './run-context.ts'
 
 /** A scheduled fault, with its start time (`at`) and duration (`lasts`) in µs. */

@@ -33,7 +33,7 @@ import {
   createChangeDetector,
   listKindsUnderTest,
 } from '../coverage/change-detector.ts'
-import { type AllowedFaults, hasMovableFaults } from '../fault-model/allowed-faults.ts'
+import { type AllowedFaults, hasMovableFaults } from '../fault-model/fault-templates.ts'
 import { OutageLimiter } from '../fault-model/outage-limiter.ts'
 import { AlignedTimers } from './aligned-timers.ts'
 import { ChangedArrivals } from './changed-arrivals.ts'

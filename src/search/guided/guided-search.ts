@@ -4,7 +4,7 @@ import { isSuite } from '../../simulator/simulation/scenario/rough-runs.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { drawParameters, selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
-import { hasMovableFaults } from '../fault-model/allowed-faults.ts'
+import { hasMovableFaults } from '../fault-model/fault-templates.ts'
 import { formatGuidedSeed, parseGuidedRunNumber } from '../runs/run-name.ts'
 import {
   ConfirmedRun,

@@ -3,7 +3,7 @@ import type { Random } from '../../simulator/kernel/random.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Simulation } from '../../simulator/simulation/simulation.ts'
 import type { IndexedMessage } from '../../simulator/simulation/transport/pinned-network.ts'
-import type { AllowedFaults } from '../fault-model/allowed-faults.ts'
+import type { AllowedFaults } from '../fault-model/fault-templates.ts'
 import type { OutageLimiter } from '../fault-model/outage-limiter.ts'
 
 /** What the components of a guided run (one that observes the nodes and aims faults) share. */

@@ -18,7 +18,7 @@ import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { Call } from '../../simulator/trace/calls/call.ts'
-import { ChaosModel } from '../fault-model/chaos-model.ts'
+import { ChaosModel } from './chaos-actions.ts'
 import {
   addCallFaults,
   createBasePlan,

@@ -21,7 +21,7 @@ import {
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { hasGuidedRuns } from '../../../src/search/campaign/guided-run-budget.ts'
-import { AllowedFaults } from '../../../src/search/fault-model/allowed-faults.ts'
+import { AllowedFaults } from '../../../src/search/fault-model/fault-templates.ts'
 import { OutageLimiter } from '../../../src/search/fault-model/outage-limiter.ts'
 import { FaultScheduler } from '../../../src/search/guided/fault-scheduler.ts'
 import { GuidedSearch } from '../../../src/search/guided/guided-search.ts'

@@ -17,7 +17,7 @@ import {
   simulate,
 } from 'lightcone'
 import { expect, it } from 'vitest'
-import { AllowedFaults } from '../../../src/search/fault-model/allowed-faults.ts'
+import { AllowedFaults } from '../../../src/search/fault-model/fault-templates.ts'
 import { GuidedRun } from '../../../src/search/guided/guided-run.ts'
 import { listTurns } from '../../../src/search/guided/strategy/strategy.ts'
 import { filterByBudget } from '../../../src/simulator/faults/budget.ts'

@@ -10,7 +10,7 @@ import {
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import shards from '../../../bench/search-targets/tuned/shards.ts'
-import { AllowedFaults } from '../../../src/search/fault-model/allowed-faults.ts'
+import { AllowedFaults } from '../../../src/search/fault-model/fault-templates.ts'
 import { GuidedRun } from '../../../src/search/guided/guided-run.ts'
 import {
   drawHeldMessages,

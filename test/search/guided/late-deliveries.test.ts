@@ -1,6 +1,6 @@
 import { always, defineNode, lateMessages, ms, scenario, seconds } from 'lightcone'
 import { expect, it } from 'vitest'
-import { AllowedFaults } from '../../../src/search/fault-model/allowed-faults.ts'
+import { AllowedFaults } from '../../../src/search/fault-model/fault-templates.ts'
 import { GuidedRun } from '../../../src/search/guided/guided-run.ts'
 import { drawRepeatedMessages } from '../../../src/search/guided/strategy/focused-tactics.ts'
 

@@ -1,6 +1,6 @@
 import { always, chaos, crashes, defineNode, ms, scenario, seconds, simulate } from 'lightcone'
 import { expect, it } from 'vitest'
-import { AllowedFaults } from '../../../src/search/fault-model/allowed-faults.ts'
+import { AllowedFaults } from '../../../src/search/fault-model/fault-templates.ts'
 import { GuidedRun } from '../../../src/search/guided/guided-run.ts'
 
 /** `n1` tells `n2` every 100 ms how often it has started. */

@@ -1,6 +1,6 @@
 import { chaos, cluster, crashes, defineNode, ms, scenario, seconds, simulate } from 'lightcone'
 import { expect, it } from 'vitest'
-import { AllowedFaults } from '../../../src/search/fault-model/allowed-faults.ts'
+import { AllowedFaults } from '../../../src/search/fault-model/fault-templates.ts'
 import { GuidedRun } from '../../../src/search/guided/guided-run.ts'
 
 const voters = ['n1', 'n2', 'n3', 'n4', 'n5']

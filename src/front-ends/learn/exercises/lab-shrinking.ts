@@ -10,7 +10,7 @@ import {
   restrictToProperty,
   TrialRunner,
 } from '../../../failures/trials/trial-runner.ts'
-import { ScenarioLimits } from '../../../search/fault-model/scenario-limits.ts'
+import { ScenarioLimits } from '../../../search/fault-model/fault-model.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Plan } from '../../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'

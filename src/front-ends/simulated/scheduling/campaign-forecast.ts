@@ -8,7 +8,7 @@ import {
   listWork,
   type SearchWork,
 } from '../../../search/campaign/stages.ts'
-import { hasAimableFaults } from '../../../search/fault-model/allowed-faults.ts'
+import { hasAimableFaults } from '../../../search/fault-model/fault-templates.ts'
 import { countRuns, searchKinds, searchTraits } from '../../../search/runs/run-kinds.ts'
 import type { PlannedRun, RunForecast } from '../../../search/runs/run-sequence.ts'
 import { sumBy } from '../../../simulator/data/collections.ts'

@@ -10,7 +10,7 @@ import { mayHaveReplicas } from '../../../simulator/node/service.ts'
 import { isSuite } from '../../../simulator/simulation/scenario/rough-runs.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
 import type { SentMessage } from '../../../simulator/simulation/transport/pinned-network.ts'
-import type { AllowedFaults } from '../../fault-model/allowed-faults.ts'
+import type { AllowedFaults } from '../../fault-model/fault-templates.ts'
 
 /** The steps in which one kind of server sends one kind of message. */
 export interface StepKind {

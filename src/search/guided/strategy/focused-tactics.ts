@@ -1,6 +1,6 @@
 // Tactics that keep to one family of bugs for a whole guided run. A bug needs several steps to go
 // right, and unrelated faults disturb one of them too often.
-import type { AimedFaultKind } from '../../fault-model/allowed-faults.ts'
+import type { AimedFaultKind } from '../../fault-model/fault-templates.ts'
 import type { MessageAction, RuleScope } from '../message-rules.ts'
 import type { NemesisStrategy, Signal, StepSelection, TargetChoice } from '../nemesis.ts'
 import type { Reach } from '../round-partitions.ts'

@@ -6,7 +6,7 @@
  */
 import type { Random } from '../../../simulator/kernel/random.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
-import type { AllowedFaults } from '../../fault-model/allowed-faults.ts'
+import type { AllowedFaults } from '../../fault-model/fault-templates.ts'
 import type { StepAim } from '../glue/step-aimer.ts'
 import type { LossyPartitionStrategy } from '../lossy-partition.ts'
 import { drawDuration } from '../run-context.ts'

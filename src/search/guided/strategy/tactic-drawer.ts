@@ -8,7 +8,7 @@
 import { drawLogUniform } from '../../../simulator/faults/generator.ts'
 import type { Random } from '../../../simulator/kernel/random.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
-import type { AimedFaultKind, AllowedFaults } from '../../fault-model/allowed-faults.ts'
+import type { AimedFaultKind, AllowedFaults } from '../../fault-model/fault-templates.ts'
 import type { TimerStrategy } from '../aligned-timers.ts'
 import type { StepAim } from '../glue/step-aimer.ts'
 import type { HoldStrategy } from '../held-messages.ts'

@@ -8,8 +8,8 @@ import type {
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../../simulator/simulation/simulate.ts'
 import { Simulation } from '../../../simulator/simulation/simulation.ts'
-import type { AllowedFaults } from '../../fault-model/allowed-faults.ts'
-import { redrawWorkload } from '../../fault-model/scenario-limits.ts'
+import type { AllowedFaults } from '../../fault-model/fault-templates.ts'
+import { redrawWorkload } from '../../fault-model/fault-model.ts'
 import { isInlineTest } from '../../runs/base-plan.ts'
 import { findGlue, listStepKinds, mayHaveGlue, type StepKind } from '../glue/glue-steps.ts'
 

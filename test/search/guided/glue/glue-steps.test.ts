@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import isr from '../../../../bench/search-targets/tuned/isr.js'
 import kafka from '../../../../scenarios/kafka/a-consumer-delivers-at-least-once.ts'
 import leases from '../../../../scenarios/lease-lock/workers-take-turns-under-chaos.ts'
-import { AllowedFaults } from '../../../../src/search/fault-model/allowed-faults.ts'
+import { AllowedFaults } from '../../../../src/search/fault-model/fault-templates.ts'
 import {
   findGlue,
   mayHaveGlue,

@@ -1,6 +1,6 @@
 import { crashes, ms, partitions, simulate } from 'lightcone'
 import { expect, it } from 'vitest'
-import { AllowedFaults } from '../../../../src/search/fault-model/allowed-faults.ts'
+import { AllowedFaults } from '../../../../src/search/fault-model/fault-templates.ts'
 import { nameMessage } from '../../../../src/search/guided/glue/glue-steps.ts'
 import type { AimAction } from '../../../../src/search/guided/glue/step-aimer.ts'
 import { GuidedRun } from '../../../../src/search/guided/guided-run.ts'

@@ -19,7 +19,7 @@ import isr from '../../../../bench/search-targets/tuned/isr.js'
 import members from '../../../../bench/search-targets/tuned/members.js'
 import quorumLock from '../../../../bench/search-targets/tuned/quorum-lock.js'
 import twoPhaseCommit from '../../../../bench/search-targets/tuned/two-phase-commit.js'
-import { AllowedFaults } from '../../../../src/search/fault-model/allowed-faults.ts'
+import { AllowedFaults } from '../../../../src/search/fault-model/fault-templates.ts'
 import { GuidedRun } from '../../../../src/search/guided/guided-run.ts'
 import {
   drawFailovers,

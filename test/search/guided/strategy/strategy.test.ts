@@ -11,7 +11,7 @@ import {
 } from 'lightcone'
 import { expect, it } from 'vitest'
 import zyzzyva from '../../../../bench/search-targets/published/zyzzyva.ts'
-import { AllowedFaults } from '../../../../src/search/fault-model/allowed-faults.ts'
+import { AllowedFaults } from '../../../../src/search/fault-model/fault-templates.ts'
 import { drawStrategy, listTurns } from '../../../../src/search/guided/strategy/strategy.ts'
 import { profileTraffic } from '../../../../src/search/guided/strategy/traffic-profile.ts'
 import { Random } from '../../../../src/simulator/kernel/random.ts'

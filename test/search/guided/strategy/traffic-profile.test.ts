@@ -1,7 +1,7 @@
 import { chaos, ms, partitions, seconds } from 'lightcone'
 import type { Sim } from 'lightcone/inline'
 import { expect, it } from 'vitest'
-import { AllowedFaults } from '../../../../src/search/fault-model/allowed-faults.ts'
+import { AllowedFaults } from '../../../../src/search/fault-model/fault-templates.ts'
 import { GuidedSearch } from '../../../../src/search/guided/guided-search.ts'
 import { profileTraffic } from '../../../../src/search/guided/strategy/traffic-profile.ts'
 import { withScenario } from '../../../real-code/inline/with-scenario.ts'

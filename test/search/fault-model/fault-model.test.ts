@@ -1,7 +1,7 @@
 import { chaos, clog, cluster, partition, pause, seconds, slow } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { shrink } from '../../../src/failures/shrink/shrink.ts'
-import { ScenarioLimits } from '../../../src/search/fault-model/scenario-limits.ts'
+import { ScenarioLimits } from '../../../src/search/fault-model/fault-model.ts'
 import { at, crash } from '../../../src/simulator/faults/fault.ts'
 import { crashes } from '../../../src/simulator/faults/generators/crashes.ts'
 import type { Random } from '../../../src/simulator/kernel/random.ts'

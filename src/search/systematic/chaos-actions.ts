@@ -9,8 +9,8 @@ import {
 import type { CallFaultModel } from '../../simulator/simulation/calls/service-model.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Call, isLocal } from '../../simulator/trace/calls/call.ts'
-import { type AimedFaultKind, AllowedFaults } from './allowed-faults.ts'
-import { LinkTable } from './link-table.ts'
+import { type AimedFaultKind, AllowedFaults } from '../fault-model/fault-templates.ts'
+import { LinkTable } from '../fault-model/link-table.ts'
 
 /** The nearest fault of `chaos()` to each kind that affects a node. */
 const nodeFaultKinds: Partial<Record<FailureMode['kind'], AimedFaultKind>> = {
