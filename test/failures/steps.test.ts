@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 import { recordSteps } from '../../src/failures/steps/record-steps.ts'
 import { SliceRun } from '../../src/failures/steps/slice-run.ts'
 import { SteeredRun } from '../../src/failures/steps/steered-run.ts'
-import { SteeringLimits } from '../../src/failures/steps/steering-limits.ts'
+import { FaultModel } from '../../src/search/fault-model/fault-model.ts'
 import { withScenario } from '../real-code/inline/with-scenario.ts'
 
 const record = (scenario: Scenario) =>
@@ -30,7 +30,7 @@ it('a steered run ends when the body returns', () =>
     const delivery = list.steps.find(({ kind }) => kind === 'deliver')
     const steps = [...list.steps, { ...delivery, id: 99, name: 'unsent', at: seconds(1) }]
     const options = { timing: 'recorded', eventsMax: 100, patience: ms(10) } as const
-    const steered = new SteeredRun(new SteeringLimits(scenario), { ...list, steps }, options)
+    const steered = new SteeredRun(new FaultModel(scenario), { ...list, steps }, options)
     expect(steered.execute().verdict).toBe('passed')
   }))
 
@@ -42,7 +42,7 @@ it('a message that steering holds back arrives right after the run', () =>
       const list = record(scenario)
       const steps = list.steps.filter(({ kind }) => kind !== 'deliver')
       const options = { timing: 'recorded', eventsMax: 100 } as const
-      const steered = new SteeredRun(new SteeringLimits(scenario), { ...list, steps }, options)
+      const steered = new SteeredRun(new FaultModel(scenario), { ...list, steps }, options)
       steered.execute()
       expect(steered.toPlan().network.pins).toMatchObject([{ arrivals: [ms(101)] }])
     },

@@ -1,7 +1,7 @@
 // A cut removes a period from a run. This file draws cuts, and applies them to the inputs that are
 // known before the run: its faults and operations.
 
-import type { ScenarioLimits } from '../../search/fault-model/fault-model.ts'
+import type { FaultModel } from '../../search/fault-model/fault-model.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { drawLogUniform, sortByTime } from '../../simulator/faults/generator.ts'
 import { getEndTime, isRecovery } from '../../simulator/faults/recovery.ts'
@@ -46,12 +46,12 @@ export function drawCut(random: Random, end: Micros): Cut {
 export function cutFaults(
   source: Pick<RecordedDecisions, 'plan' | 'at'>,
   { from, to, hasFreshStart }: Cut,
-  limits: ScenarioLimits,
+  faultModel: FaultModel,
 ): TimedFault[] {
   const shift = to - from
   const faults = source.plan.faults.flatMap((timed) => {
     const { at, fault } = timed
-    if (limits.isScripted(timed)) return timed
+    if (faultModel.isScripted(timed)) return timed
     if (at > source.at && !isRecovery(fault)) return []
     if (at >= to) return { at: at - shift, fault }
     // These have lasting effects, and must stay in order: a restart follows its crash.

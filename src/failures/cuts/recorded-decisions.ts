@@ -1,7 +1,7 @@
 // A plan counts the messages of a link, so removing a period shifts all its later pins. A run's
 // decisions are therefore listed by what they concern and by time, which still applies after a cut.
 
-import { getStartTime, getThinkTime } from '../../search/fault-model/fault-model.ts'
+import { getStartTime, getThinkTime } from '../../search/fault-model/workload-limits.ts'
 import { appendTo } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'

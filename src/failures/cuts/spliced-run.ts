@@ -4,8 +4,9 @@
 //
 // A spliced run proves nothing. It yields an ordinary plan, which the caller must run and check.
 
-import type { OutageLimiter } from '../../search/fault-model/outage-limiter.ts'
-import { getStartTime, getThinkTime } from '../../search/fault-model/fault-model.ts'
+import type { FaultModel } from '../../search/fault-model/fault-model.ts'
+import { allowsArrivals, type OutageLimiter } from '../../search/fault-model/outage-limiter.ts'
+import { getStartTime, getThinkTime } from '../../search/fault-model/workload-limits.ts'
 import { increment, mapValues, partitionPoint } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Delay, NodeId } from '../../simulator/node/context.ts'
@@ -25,7 +26,6 @@ import {
   toPin,
 } from '../../simulator/simulation/transport/pinned-network.ts'
 import { findShrinks } from '../plans/generated-operations.ts'
-import { allowsArrivals, type SteeringLimits } from '../steps/steering-limits.ts'
 import { type Cut, cutFaults, cutOperations, type KeptOperation } from './cut.ts'
 import {
   interceptOperations,
@@ -50,7 +50,7 @@ const durationSlack = 1.25
 export class SplicedRun {
   /** How many of its faults exceed a budget, or join others to an overlong outage. */
   readonly excessFaults: number
-  private readonly limits: SteeringLimits
+  private readonly faultModel: FaultModel
   private readonly source: RecordedDecisions
   private readonly cut: Cut
   private readonly mayAddLosses: boolean
@@ -66,11 +66,11 @@ export class SplicedRun {
   private readonly repeatedDisturbances = new Set<SentMessage>()
   private usesFifoLink = false
 
-  constructor(limits: SteeringLimits, source: RecordedDecisions, cut: Cut, options: SpliceOptions) {
-    const { scenario } = limits
+  constructor(faultModel: FaultModel, source: RecordedDecisions, cut: Cut, options: SpliceOptions) {
+    const { scenario } = faultModel
     const { seed } = options
     const { network: _network, pins: _pins, timers: _timers, ...rest } = source.plan
-    this.limits = limits
+    this.faultModel = faultModel
     this.source = source
     this.cut = cut
     this.mayAddLosses = options.mayAddLosses
@@ -79,14 +79,14 @@ export class SplicedRun {
     const plan = {
       ...rest,
       seed,
-      faults: cutFaults(source, cut, limits.declared),
+      faults: cutFaults(source, cut, faultModel),
       operations: mapValues(rest.operations, (all, client) =>
         findShrinks(all) ? all : kept[client]!.map(({ operation }) => operation),
       ),
       until: Math.min(scenario.until - 1, duration),
     }
-    this.outages = limits.createOutageLimiter()
-    this.excessFaults = limits.countExcessFaults(plan.faults, this.outages)
+    this.outages = faultModel.createOutageLimiter()
+    this.excessFaults = faultModel.countExcessFaults(plan.faults, this.outages)
     const bounded = { ...scenario, events: Math.min(scenario.events, source.events) }
     this.simulation = new Simulation(bounded, {
       plan,
@@ -111,13 +111,13 @@ export class SplicedRun {
   /** Returns an ordinary plan with the decisions of the executed run. */
   toPlan({ plan, sent = [], endedAt }: Run): Plan {
     const { operations, pins, timerPins: timers } = this
-    const { declared } = this.limits
+    const { links } = this.faultModel
     const until = Math.min(plan.until!, endedAt + 1)
     const timed = { ...plan, operations, until, ...(timers.length > 0 && { timers }) }
     if (!this.usesFifoLink) return { ...timed, ...(pins.length > 0 && { pins }) }
     // Only a pinned network keeps a link in order when later removals move its pins.
-    const latency = declared.computeMedianLatency(sent)
-    return { ...timed, network: declared.createNetwork(latency, sent.map(toPin)) }
+    const latency = links.computeMedianLatency(sent)
+    return { ...timed, network: links.createNetwork(latency, sent.map(toPin)) }
   }
 
   private decideDelivery(from: number, to: number, type: string): DeliveryDecision | null {
@@ -126,7 +126,7 @@ export class SplicedRun {
     const nth = this.messageCounts.next(from, to)
     if (from === to || network.isBlocked(from, to)) return null
     const route = { from: nodes[from]!, to: nodes[to]! }
-    const allowance = this.limits.getAllowance(this.outages, route, type, now)
+    const allowance = this.outages.getAllowance(route, type, now)
     const onTime = [allowance.link.latencyMin]
     const recorded = this.findMessage(toMessageKey(route, type))
     const isRepeated = recorded !== undefined && allowsArrivals(allowance, recorded.arrivals)
@@ -141,7 +141,8 @@ export class SplicedRun {
 
   private findMessage(key: string): SentMessage | undefined {
     const found = this.findCounterpart(this.source.messages.get(key))
-    if (found === undefined || this.mayAddLosses || !this.limits.isDisturbance(found)) return found
+    if (found === undefined || this.mayAddLosses || !this.faultModel.links.isDisturbance(found))
+      return found
     if (this.repeatedDisturbances.has(found)) return undefined
     this.repeatedDisturbances.add(found)
     return found
@@ -169,18 +170,18 @@ export class SplicedRun {
 
   /** Lets an operation begin when it should, or else as soon as its workload allows. */
   private retimeOperation(client: NodeId, kept: readonly KeptOperation[], index: number): unknown {
-    const { declared } = this.limits
+    const { workload } = this.faultModel
     const { operation, start } = kept[index]!
     const [at, after] = [getStartTime(operation), getThinkTime(operation)]
     if (start === undefined) return operation
     if (at !== undefined) {
       // It must not overtake the operations before the cut.
-      const earliest = Math.max(this.cut.from, declared.getStartTimeMin(client))
+      const earliest = Math.max(this.cut.from, workload.getStartTimeMin(client))
       return { ...Object(operation), at: Math.min(at, Math.max(start, earliest)) }
     }
     if (after === undefined) return operation
     const retimed = { ...Object(operation), after: Math.max(1, start - this.simulation.now) }
-    return declared.allowsOperation(client, retimed) ? retimed : operation
+    return workload.allowsOperation(client, retimed) ? retimed : operation
   }
 }
 

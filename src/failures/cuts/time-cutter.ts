@@ -3,6 +3,7 @@
 // removes whole periods instead: it draws a cut, splices what followed it to what preceded it, and
 // keeps the result if that shows the same failure in fewer events.
 
+import { FaultModel } from '../../search/fault-model/fault-model.ts'
 import { runOverheads } from '../../search/runs/run-costs.ts'
 import { getOriginalSeed } from '../../search/runs/run-name.ts'
 import type { Random } from '../../simulator/kernel/random.ts'
@@ -11,7 +12,6 @@ import type { Violation } from '../../simulator/simulation/properties/violation.
 import { getEventCost } from '../../simulator/simulation/scenario/event-cost.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { SteeringLimits } from '../steps/steering-limits.ts'
 import type { ControlCheck } from '../trials/control-check.ts'
 import { attemptTrial, TrialRunner } from '../trials/trial-runner.ts'
 import { drawCut } from './cut.ts'
@@ -39,14 +39,14 @@ export class TimeCutter {
   private spliceCost = 0
   private readonly violation: Violation
   private readonly options: CutterOptions
-  private readonly limits: SteeringLimits
+  private readonly faultModel: FaultModel
   private readonly trials: TrialRunner
 
   /** @param scenario The variant for the plan, restricted to the violated property. */
   constructor(scenario: Scenario, violation: Violation, options: CutterOptions) {
     this.violation = violation
     this.options = options
-    this.limits = new SteeringLimits(scenario)
+    this.faultModel = new FaultModel(scenario)
     this.trials = new TrialRunner(scenario, violation)
   }
 
@@ -58,7 +58,10 @@ export class TimeCutter {
   shorten(plan: Plan, random: Random): Plan | null {
     const original = this.confirm(plan)
     if (original === null) return null
-    const budget = Math.max(workMax / getEventCost(this.limits.scenario), runsMin * original.events)
+    const budget = Math.max(
+      workMax / getEventCost(this.faultModel.scenario),
+      runsMin * original.events,
+    )
     let best = original
     let progressCost = this.cost
     const hasWorkLeft = () => this.cost < Math.min(budget, progressCost + patience * best.events)
@@ -77,7 +80,7 @@ export class TimeCutter {
   }
 
   private tryCut(source: RecordedDecisions, random: Random): RecordedDecisions | null {
-    const { limits } = this
+    const { faultModel } = this
     const { control } = this.options
     this.spliceCount++
     this.spliceCost += runOverheads.spliced
@@ -88,9 +91,9 @@ export class TimeCutter {
     const isRedrawn = cut.hasFreshStart || cut.matching === 'none'
     const { seed: recordedSeed, faults } = source.plan
     const seed = isRedrawn ? `${getOriginalSeed(recordedSeed)}~${this.spliceCount}` : recordedSeed
-    const spliced = new SplicedRun(limits, source, cut, { seed, mayAddLosses })
+    const spliced = new SplicedRun(faultModel, source, cut, { seed, mayAddLosses })
     const { excessFaults } = spliced
-    if (excessFaults > 0 && excessFaults > limits.countExcessFaults(faults)) return null
+    if (excessFaults > 0 && excessFaults > faultModel.countExcessFaults(faults)) return null
     const run = spliced.execute()
     this.spliceCost += run.events
     if (run.violations[0]?.property !== this.violation.property) return null
@@ -105,7 +108,7 @@ export class TimeCutter {
     if (violation === null) return null
     const { node, at } = violation
     const ended = node === null ? { ...plan, until: this.findEarliestEnd(plan, at) } : plan
-    return recordDecisions(this.limits.scenario, ended)
+    return recordDecisions(this.faultModel.scenario, ended)
   }
 
   /** A history is checked at the end of its run, which may be long after it has become invalid. */

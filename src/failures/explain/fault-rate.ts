@@ -1,8 +1,8 @@
-import { AllowedFaults } from '../../search/fault-model/fault-templates.ts'
+import { FaultModel } from '../../search/fault-model/fault-model.ts'
 import { parseGuidedRunNumber } from '../../search/runs/run-name.ts'
 import { faultTraits } from '../../simulator/faults/traits.ts'
 import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
-import { getFaultContext, type Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
@@ -19,20 +19,19 @@ import { readSteeringNote } from '../steps/steering.ts'
  */
 export function describeFaultRate(scenario: Scenario, plan: Plan, run?: Run): string[] {
   if (parseGuidedRunNumber(plan.seed) === null) return []
-  const variant = selectVariant(scenario, plan)
-  const context = getFaultContext(variant)
-  const allowedFaults = new AllowedFaults(variant)
+  const faultModel = new FaultModel(selectVariant(scenario, plan))
+  const { context, templates } = faultModel
   const lossTimes = listLossTimes(scenario, plan, run)
-  for (const generator of new Set(allowedFaults.sampled.map(({ limits }) => limits.generator))) {
-    const samples = allowedFaults.sampled.filter(({ limits }) => limits.generator === generator)
+  for (const generator of new Set(templates.sampled.map(({ limits }) => limits.generator))) {
+    const samples = templates.sampled.filter(({ limits }) => limits.generator === generator)
     for (const [type, { fault, limits }] of new Map(samples.map((one) => [one.fault.type, one]))) {
       const every = generator.ranges?.(fault, context).every ?? 0
       const starts = plan.faults
         .filter(
           (timed) =>
             timed.fault.type === type &&
-            allowedFaults.origins.listGenerators(timed.fault).includes(generator) &&
-            !allowedFaults.isExplicit(timed.fault),
+            faultModel.origins.listGenerators(timed.fault).includes(generator) &&
+            !faultModel.isScripted(timed),
         )
         .map(({ at }) => at)
       if (faultTraits[type].canLoseMessages)

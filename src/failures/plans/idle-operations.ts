@@ -2,7 +2,7 @@
 // failure needs an operation after a fault or an election, those before it stay only to pass the time.
 // They can go if the client waits instead, so that the others start when they did.
 
-import { getThinkTime } from '../../search/fault-model/fault-model.ts'
+import { getThinkTime } from '../../search/fault-model/workload-limits.ts'
 import { getClientName, type History } from '../../simulator/checkers/history.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'

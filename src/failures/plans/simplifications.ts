@@ -1,4 +1,4 @@
-import { getThinkTime } from '../../search/fault-model/fault-model.ts'
+import { getThinkTime } from '../../search/fault-model/workload-limits.ts'
 import { atDiskChange, getActionDuration } from '../../simulator/faults/call-fault.ts'
 import type { CallFault, Fault, TimedFault } from '../../simulator/faults/fault.ts'
 import { expandOutage } from '../../simulator/faults/outage.ts'

@@ -1,4 +1,4 @@
-import { listDelays } from '../../search/fault-model/fault-model.ts'
+import { listDelays } from '../../search/fault-model/link-table.ts'
 import type { Operation } from '../../simulator/checkers/history.ts'
 import { serialize } from '../../simulator/data/serialize.ts'
 import { Random } from '../../simulator/kernel/random.ts'

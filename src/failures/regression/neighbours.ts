@@ -2,7 +2,7 @@
 // number, or an added write changes which part of the unsynced data a crash keeps. Such a run looks
 // like a fix. The plans here aim the fault again, and only as the scenario's own search could.
 
-import type { ScenarioLimits } from '../../search/fault-model/fault-model.ts'
+import { FaultModel } from '../../search/fault-model/fault-model.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { getActionDuration } from '../../simulator/faults/call-fault.ts'
 import type { CallAction, CallFault, Fault } from '../../simulator/faults/fault.ts'
@@ -23,11 +23,12 @@ const renumberings: readonly ((nth: number) => number)[] = [
 /** These runs are not limited by the search's budget. */
 const neighboursMax = 8
 
-export function listNeighbours(scenario: Scenario, limits: ScenarioLimits, plan: Plan): Plan[] {
+export function listNeighbours(faultModel: FaultModel, plan: Plan): Plan[] {
+  const { scenario } = faultModel
   const replaceFaults = (replace: (fault: Fault) => Fault): Plan => ({
     ...plan,
     faults: plan.faults.map((timed) =>
-      limits.isScripted(timed) ? timed : { ...timed, fault: replace(timed.fault) },
+      faultModel.isScripted(timed) ? timed : { ...timed, fault: replace(timed.fault) },
     ),
   })
   const loseUnsynced = <Action extends Fault | CallAction>(action: Action): Action =>
@@ -67,8 +68,9 @@ function listMovableFaults(scenario: Scenario, plan: Plan): CallFault[] {
   const services = scenario.faults.filter(isServiceFaults)
   const faults = plan.faults.flatMap(({ fault }) => (fault.type === 'call' ? fault : []))
   if (services.length === 0 || faults.length === 0) return []
-  const ofCalls = { ...plan, faults: faults.map((fault) => ({ at: 0, fault })) }
-  if (findDisallowedFault({ ...scenario, faults: services }, ofCalls) !== undefined) return []
+  const ofServices = new FaultModel({ ...scenario, faults: services })
+  if (faults.some((fault) => ofServices.judgeFault({ at: 0, fault }, plan.seed) !== 'allowed'))
+    return []
   // Once moved, faults could add up to more than `lastFor`, or a delay could outlast `healAt`.
   const lasting = faults.filter(({ action }) => getActionDuration(action) > 0)
   if (lasting.length > 1 && services.some(({ service }) => service.isBounded)) return []

@@ -12,8 +12,8 @@
 // The search is deterministic, and its budget is counted in events.
 
 import { listWork, scheduleCampaign } from '../../search/campaign/stages.ts'
+import { FaultModel } from '../../search/fault-model/fault-model.ts'
 import { keepLinkRules } from '../../search/fault-model/pin-correction.ts'
-import { ScenarioLimits } from '../../search/fault-model/fault-model.ts'
 import { runOverheads } from '../../search/runs/run-costs.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
 import { listPlanNodes, type Plan } from '../../simulator/simulation/scenario/plan.ts'
@@ -98,14 +98,14 @@ export class RegressionSearch {
   }
 
   private searchNearby(scenario: Scenario, failure: FailureRecord): RegressionResult {
-    const limits = new ScenarioLimits(scenario)
-    const variations = new Variations(scenario, limits, failure)
+    const faultModel = new FaultModel(scenario)
+    const variations = new Variations(faultModel, failure)
     const closest = variations.listClosest()
     const tryVariation = ({ plan, schedule }: Variation) => {
       const scheduled = new ScheduledRun(scenario, plan, schedule)
       const run = scheduled.execute()
       this.cost += runOverheads.seed + namedEventCost * run.events
-      const fails = findViolation(run, failure) && isWithinLimits(run, failure, limits)
+      const fails = findViolation(run, failure) && isWithinLimits(run, failure, faultModel)
       return {
         run,
         pinnedReplies: scheduled.repliesPinnedByType,
@@ -211,10 +211,10 @@ function findViolation({ violations }: Run, failure: FailureRecord): Violation |
 }
 
 /** Faults that have moved may overlap, and take down more nodes than the scenario allows. */
-function isWithinLimits(run: Run, { plan }: FailureRecord, limits: ScenarioLimits): boolean {
+function isWithinLimits(run: Run, { plan }: FailureRecord, faultModel: FaultModel): boolean {
   const countExcess = (faults: Plan['faults']) =>
-    limits.countOverBudget(
-      listTimedFaults(faults, run.calls!).filter((timed) => limits.isGenerated(timed)),
+    faultModel.countOverBudget(
+      listTimedFaults(faults, run.calls!).filter((timed) => faultModel.isGenerated(timed)),
     )
   return countExcess(run.plan.faults) <= countExcess(plan.faults)
 }

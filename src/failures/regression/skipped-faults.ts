@@ -3,22 +3,12 @@
 // for scenarios with several generators. Correct code would fail, so a replay skips these. A wrong
 // skip could hide the bug, so a fault stays in case of doubt.
 
-import { allowedFaults } from '../../search/campaign/batch.ts'
-import { AllowedFaults } from '../../search/fault-model/fault-templates.ts'
-import {
-  getFaultsEnd,
-  indexLinkPins,
-  mayEndFaults,
-  restrictPin,
-} from '../../search/fault-model/late-pins.ts'
-import { getChangeTraits, getLatencyMax, LinkTable } from '../../search/fault-model/link-table.ts'
-import { ScenarioLimits } from '../../search/fault-model/fault-model.ts'
+import { FaultModel } from '../../search/fault-model/fault-model.ts'
+import { indexLinkPins, mayEndFaults } from '../../search/fault-model/late-pins.ts'
 import { getOriginalSeed, parseGuidedRunNumber } from '../../search/runs/run-name.ts'
-import { filterByGeneratorBudgets, isTemporaryOutage } from '../../simulator/faults/admission.ts'
 import { describeFault } from '../../simulator/faults/describe.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
-import { isServiceFaults } from '../../simulator/faults/service-faults.ts'
-import { formatTime, type Micros } from '../../simulator/kernel/time.ts'
+import { formatTime } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
@@ -62,17 +52,13 @@ export function skipLatePins(
     { plan, until: endedAt, recordSent: true },
   )
   if (healedAt === undefined) return null
-  const { at, grace } = getFaultsEnd(scenario, healedAt)
-  const end = { at, grace: Math.max(grace, findDegradedLatencyMax(scenario)) }
-  const links = new LinkTable(scenario, 'possible')
-  // Pins may have taken the place of such a partition.
-  const staysCut = allowedFaults(scenario).includes('permanent-partition')
+  const faultModel = new FaultModel(scenario)
   const replacements = new Map<Pin, Pin[]>()
   let reason: string | undefined
   for (const message of sent) {
     const pin = pins.get(formatPinKey(message))
-    if (pin === undefined || (staysCut && pin.arrivals.length === 0)) continue
-    const restricted = restrictPin(pin, links.get(pin), message.at, end)
+    if (pin === undefined) continue
+    const restricted = faultModel.restrictLatePin(pin, plan.seed, message.at, healedAt)
     if (restricted === pin) continue
     replacements.set(pin, restricted === null ? [] : [restricted])
     const event =
@@ -87,17 +73,6 @@ export function skipLatePins(
     plan: { ...plan, ...(network ? { network: { ...network, pins: kept } } : { pins: kept }) },
     reason,
   }
-}
-
-/** A message that is sent on a degraded link keeps its latency when the link heals. */
-function findDegradedLatencyMax(scenario: Scenario): Micros {
-  const listed = scenario.faults.filter((source) => 'fault' in source)
-  let max = 0
-  for (const { fault } of [...listed, ...new AllowedFaults(scenario).sampled]) {
-    const latency = fault.type === 'degrade' && getChangeTraits(fault.change).latency
-    if (latency) max = Math.max(max, getLatencyMax(latency, 'possible'))
-  }
-  return max
 }
 
 /**
@@ -136,18 +111,5 @@ export function skipExcessOutages(
 
 function listExcessOutages(declared: Scenario, plan: Plan): TimedFault[] {
   if (plan.interactive || !acceptsPlan(declared, plan)) return []
-  const scenario = selectVariant(declared, plan)
-  // Shrinking writes the faults of a trigger into the plan, and no budget limits those.
-  if (scenario.faults.some((source) => 'trigger' in source && !isServiceFaults(source))) return []
-  const limits = new ScenarioLimits(scenario)
-  const { origins } = limits
-  const outages = plan.faults.filter(
-    (timed) =>
-      isTemporaryOutage(timed.fault) &&
-      !limits.isScripted(timed) &&
-      origins.canDraw(timed.fault) &&
-      origins.listGenerators(timed.fault).every(({ within }) => within !== undefined),
-  )
-  const admitted = new Set(filterByGeneratorBudgets(origins, outages))
-  return outages.filter((timed) => !admitted.has(timed))
+  return new FaultModel(selectVariant(declared, plan)).listForbiddenOutages(plan.faults)
 }

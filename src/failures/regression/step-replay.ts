@@ -2,8 +2,8 @@
 // those that lose all unlisted messages. Each follows the list past steps that differ, and a failure
 // counts only as an ordinary plan that the scenario allows now.
 
+import { FaultModel } from '../../search/fault-model/fault-model.ts'
 import { keepLinkRules } from '../../search/fault-model/pin-correction.ts'
-import { ScenarioLimits } from '../../search/fault-model/fault-model.ts'
 import { listPlanNodes, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
@@ -17,8 +17,8 @@ import {
   type SavedSteps,
 } from '../steps/saved-steps.ts'
 import { sliceSteps } from '../steps/slice.ts'
+import { listDisturbed } from '../steps/steered-network.ts'
 import { SteeredRun, type SteeringOptions } from '../steps/steered-run.ts'
-import { SteeringLimits } from '../steps/steering-limits.ts'
 import { isExpressibleAsSteps, type StepList, type StepName, supportsSteps } from '../steps/step.ts'
 import { SilenceTest } from '../trials/silence.ts'
 import { findRenaming, measureProgress, type Progress } from './step-progress.ts'
@@ -45,7 +45,8 @@ export function createSavedSteps(
   if (!slice || slice.length === 0) return undefined
   const { run, steps, losses, names } = recorded
   const saved = {
-    latency: plan.network?.latency ?? new ScenarioLimits(scenario).computeMedianLatency(run.sent!),
+    latency:
+      plan.network?.latency ?? new FaultModel(scenario).links.computeMedianLatency(run.sent!),
     taken: steps.map(encodeStep),
     losses: losses.map(encodeName),
     slice: slice.map(({ id }) => id),
@@ -60,7 +61,7 @@ export class StepReplay {
   progress: Progress = { count: -1, isConclusive: false, reason: 'its steps cannot be followed' }
   /** Whether a failing run was rejected, because its added losses may make correct code fail too. */
   failsOnlyInSilence = false
-  private readonly limits: SteeringLimits
+  private readonly faultModel: FaultModel
   private readonly property: string
   private readonly slice: ReadonlySet<number>
   private readonly names: Set<string>
@@ -69,13 +70,13 @@ export class StepReplay {
 
   /** @param scenario The variant for the plan, restricted to the property. */
   constructor(scenario: Scenario, plan: Plan, property: string, saved: SavedSteps) {
-    this.limits = new SteeringLimits(scenario)
+    this.faultModel = new FaultModel(scenario)
     this.property = property
     this.slice = new Set(saved.slice)
     this.names = new Set(saved.names)
-    const { declared } = this.limits
+    const { links } = this.faultModel
     this.list = {
-      plan: { ...plan, network: declared.createNetwork(declared.clampLatency(saved.latency)) },
+      plan: { ...plan, network: links.createNetwork(links.clampLatency(saved.latency)) },
       steps: saved.taken.map(decodeStep),
       losses: saved.losses.map(decodeName),
     }
@@ -84,14 +85,14 @@ export class StepReplay {
   /** Returns an ordinary run with the failure, if steering finds one. */
   findFailure(): Run | null {
     const { plan, steps } = this.list
-    const nodes = listPlanNodes(this.limits.scenario, plan)
+    const nodes = listPlanNodes(this.faultModel.scenario, plan)
     const gone = steps.flatMap(({ node, from }) => [node, from]).find((id) => !nodes.includes(id))
     if (gone !== undefined) {
       this.progress = { ...this.progress, reason: `the node ${gone} has gone` }
       return null
     }
     const faults = plan.faults.filter(
-      (timed) => !isExpressibleAsSteps(timed.fault) || this.limits.declared.isScripted(timed),
+      (timed) => !isExpressibleAsSteps(timed.fault) || this.faultModel.isScripted(timed),
     )
     const plans = faults.length < plan.faults.length ? [{ ...plan, faults }, plan] : [plan]
     for (const patience of [0, detourLength * plan.network!.latency])
@@ -110,10 +111,10 @@ export class StepReplay {
     disturbs: 'saved' | 'known' | 'all',
     options: Pick<SteeringOptions, 'timing' | 'patience'>,
   ): Run | null {
-    const { limits, list, names } = this
-    const saved = limits.listDisturbed(list)
+    const { faultModel, list, names } = this
+    const saved = listDisturbed(faultModel, list)
     const steered = new SteeredRun(
-      limits,
+      faultModel,
       { ...list, plan },
       {
         ...options,
@@ -134,13 +135,14 @@ export class StepReplay {
   }
 
   private confirm(plan: Plan, hasAddedLosses: boolean): Run | null {
-    const { limits, eventsMax } = this
-    const { scenario } = limits
+    const { faultModel, eventsMax } = this
+    const { scenario } = faultModel
     const options = { recordSent: true }
     const steered = simulate(scenario, { ...options, plan })
     const isAllowed =
-      limits.allowsPins(steered) &&
-      limits.countExcessFaults(plan.faults) <= limits.countExcessFaults(this.list.plan.faults)
+      faultModel.listDisallowedPins(steered).length === 0 &&
+      faultModel.countExcessFaults(plan.faults) <=
+        faultModel.countExcessFaults(this.list.plan.faults)
     if (!isAllowed) return null
     const corrected = keepLinkRules(scenario, plan)
     const run = corrected === plan ? steered : simulate(scenario, { ...options, plan: corrected })
@@ -152,7 +154,7 @@ export class StepReplay {
     const bounds = { eventLimit: eventsMax }
     const silence = new SilenceTest(scenario, corrected, run.violations[0]!, bounds)
     if (!hasAddedLosses || !silence.failsBySilence()) return run
-    if (silence.allowsLosses() && new SteeringLimits(scenario, true).allowsPins(run)) return run
+    if (silence.allowsLosses() && faultModel.listDisallowedPins(run, true).length === 0) return run
     this.failsOnlyInSilence = true
     return null
   }

@@ -1,9 +1,7 @@
 // Lists the runs near a saved failure, closest first: the saved run by name, with its faults
 // tied to calls or at their times, and then with other timing and other seeds.
 
-import type { AllowedDeliveries } from '../../search/fault-model/allowed-deliveries.ts'
-import { AllowedFaults } from '../../search/fault-model/fault-templates.ts'
-import { isNoFurtherOut, type ScenarioLimits } from '../../search/fault-model/fault-model.ts'
+import { type FaultModel, isNoFurtherOut } from '../../search/fault-model/fault-model.ts'
 import { mapValues } from '../../simulator/data/collections.ts'
 import { atCall, isFaultAction } from '../../simulator/faults/call-fault.ts'
 import type { CallAction, CallFault, Fault, TimedFault } from '../../simulator/faults/fault.ts'
@@ -36,16 +34,16 @@ const extension = 1.5
 
 export class Variations {
   private readonly scenario: Scenario
-  private readonly limits: ScenarioLimits
+  private readonly faultModel: FaultModel
   private readonly saved: Variation
   private readonly original: Variation | undefined
   private readonly random: Random
-  private deliveries: AllowedDeliveries | undefined
 
-  constructor(scenario: Scenario, limits: ScenarioLimits, failure: FailureRecord) {
+  constructor(faultModel: FaultModel, failure: FailureRecord) {
+    const { scenario } = faultModel
     const { plan, original, schedule = emptySchedule } = failure
     this.scenario = scenario
-    this.limits = limits
+    this.faultModel = faultModel
     this.saved = { plan: this.extend(withChosenFaults(scenario, plan, schedule)), schedule }
     this.original = original && { plan: this.extend(original), schedule: emptySchedule }
     this.random = new Random(`${plan.seed}/variations`)
@@ -70,7 +68,7 @@ export class Variations {
   /** The saved run with its faults aimed again. */
   listNeighbours(): Variation[] {
     const { plan, schedule } = this.saved
-    return listNeighbours(this.scenario, this.limits, plan).map((it) => ({ plan: it, schedule }))
+    return listNeighbours(this.faultModel, plan).map((it) => ({ plan: it, schedule }))
   }
 
   drawNext(): Variation {
@@ -136,7 +134,7 @@ export class Variations {
     const { isStandalone, endedBy } = faultTraits[timed.fault.type]
     return (
       isStandalone === true &&
-      this.limits.isGenerated(timed) &&
+      this.faultModel.isGenerated(timed) &&
       !faults.some(({ fault }) => fault.type === endedBy)
     )
   }
@@ -145,12 +143,10 @@ export class Variations {
   private stretchPins(plan: Plan, stretch: (time: Micros) => Micros): Plan {
     const nodes = Object.keys(this.scenario.nodes)
     const stretchPin = (pin: Pin): Pin => {
-      this.deliveries ??= new AllowedFaults(this.scenario).deliveries
-      const { delay, delayMax, behaviour } = this.deliveries.getLimits(
-        nodes.indexOf(pin.from),
-        nodes.indexOf(pin.to),
-      )
-      if (delay === null || this.deliveries.links.mayBeFifo(pin)) return pin
+      const { deliveries, links } = this.faultModel
+      const [from, to] = [nodes.indexOf(pin.from), nodes.indexOf(pin.to)]
+      const { delay, delayMax, behaviour } = deliveries.getLimits(from, to)
+      if (delay === null || links.mayBeFifo(pin)) return pin
       const range = [behaviour.latency(0), delayMax] as const
       const arrivals = pin.arrivals.map((time) =>
         isNoFurtherOut(stretch(time), time, range) ? stretch(time) : time,
@@ -182,7 +178,9 @@ export class Variations {
       ...(lasts !== undefined && { lasts: stretch(lasts) }),
       ...(fault.type === 'delay' && { by: stretch(fault.by) }),
     }
-    return this.limits.allowsFault([timed], 0, { at, fault: stretched }) ? stretched : fault
+    return this.faultModel.allowsFaultChange([timed], 0, { at, fault: stretched })
+      ? stretched
+      : fault
   }
 }
 

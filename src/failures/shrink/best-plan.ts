@@ -1,13 +1,12 @@
+import type { FaultModel } from '../../search/fault-model/fault-model.ts'
 import { indexLinkPins, mayEndFaults } from '../../search/fault-model/late-pins.ts'
 import { breaksLinkRules } from '../../search/fault-model/pin-correction.ts'
-import type { ScenarioLimits } from '../../search/fault-model/fault-model.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { extendsAnyFault, isRecovery } from '../../simulator/faults/recovery.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { SteeringLimits } from '../steps/steering-limits.ts'
 import type { ControlCheck, FailingPlan } from '../trials/control-check.ts'
 import { attemptTrial, type TrialLog, type TrialRunner } from '../trials/trial-runner.ts'
 
@@ -15,7 +14,7 @@ import { attemptTrial, type TrialLog, type TrialRunner } from '../trials/trial-r
 export interface ShrinkContext {
   /** Restricted to the violated property. */
   readonly scenario: Scenario
-  readonly limits: ScenarioLimits
+  readonly faultModel: FaultModel
   readonly original: FailingPlan
   /** A candidate must fail within this many events. */
   readonly eventsMax: number
@@ -40,7 +39,6 @@ export class BestPlan {
   isStopped = false
   private readonly context: ShrinkContext
   private readonly shouldStop: () => boolean
-  private pinLimits: SteeringLimits | undefined
 
   constructor(context: ShrinkContext, shouldStop: () => boolean) {
     this.context = context
@@ -114,17 +112,17 @@ export class BestPlan {
    * choose, because it may record the effect of any fault.
    */
   private addsDisallowedPins(candidate: Plan, violationTime: Micros): boolean {
-    const { scenario, trials } = this.context
+    const { scenario, faultModel, trials } = this.context
     const isDegraded = scenario.faults.some((each) => 'at' in each && each.fault.type === 'degrade')
     if (!isDegraded && !mayEndFaults(scenario, violationTime)) return false
     const pins = [...indexLinkPins(candidate).values()]
     // The first pinned network repeats the run as it was.
     if (pins.length === 0 || (candidate.network && !this.plan.network)) return false
-    const limits = (this.pinLimits ??= new SteeringLimits(scenario))
-    if (!pins.some((pin) => limits.isDisturbance(pin) || pin.damage !== undefined)) return false
+    if (!pins.some((pin) => faultModel.links.isDisturbance(pin) || pin.damage !== undefined))
+      return false
     const countPins = (plan: Plan) => {
       const run = trials.simulate(plan, { recordSent: true })
-      const disallowed = run === null ? [] : limits.listDisallowedPins(run)
+      const disallowed = run === null ? [] : faultModel.listDisallowedPins(run)
       const late = disallowed.filter(({ isLate }) => isLate).length
       return { late, hasAny: isDegraded && disallowed.length > 0 }
     }

@@ -5,12 +5,8 @@
 // The aims take turns. Each round has another seed, and every other round another workload, since
 // the original one may fit the bug only with the delays that the other faults caused.
 
-import {
-  AllowedFaults,
-  hasMovableFaults,
-  isMovable,
-} from '../../search/fault-model/fault-templates.ts'
-import { redrawWorkload } from '../../search/fault-model/fault-model.ts'
+import { hasMovableFaults, isMovable } from '../../search/fault-model/fault-templates.ts'
+import { redrawWorkload } from '../../search/fault-model/workload-limits.ts'
 import { ConfirmedRun, createVariant, type Variant } from '../../search/guided/confirmed-run.ts'
 import {
   findGlue,
@@ -67,7 +63,7 @@ export class CalmSearch {
     const { scenario, original, trials, control } = this.context
     if (!hasMovableFaults(scenario) || this.stop()) return null
     const variant = createVariant(scenario)
-    if (!mayHaveGlue(scenario, variant.allowedFaults)) return null
+    if (!mayHaveGlue(scenario, variant.faultModel)) return null
     const failing = trials.run(this.best.plan, { recordSent: true })
     if (failing === null) return null
     const violation = failing.violations[0]!
@@ -99,8 +95,8 @@ export class CalmSearch {
     { at }: Violation,
     calmGlue: readonly GlueTraffic[],
   ): StepAim[] {
-    const { scenario, limits } = this.context
-    const faults = this.best.plan.faults.filter((timed) => limits.isGenerated(timed))
+    const { scenario, faultModel } = this.context
+    const faults = this.best.plan.faults.filter((timed) => faultModel.isGenerated(timed))
     const nodes = Object.keys(scenario.nodes)
     const aims = calmGlue.flatMap((glue) => {
       const { nodeKind } = glue
@@ -109,7 +105,9 @@ export class CalmSearch {
       )
       const hits = [
         ...faults.flatMap((timed) => listFaultHits(timed, messages, nodes)),
-        ...messages.flatMap((each) => listDeliveryHits(each, limits.links.get(each).latencyMax)),
+        ...messages.flatMap((each) =>
+          listDeliveryHits(each, faultModel.links.get(each).latencyMax),
+        ),
       ]
       const steps = listStepKinds(glue)
       return [...groupBy(hits, ([{ message }]) => nameMessage(message))].flatMap(
@@ -126,11 +124,11 @@ export class CalmSearch {
   }
 
   /** The stalled run would mislead: it may lack nodes, and its retries inflate the counts. */
-  private findCalmGlue(plan: Plan, { allowedFaults }: Variant): GlueTraffic[] {
+  private findCalmGlue(plan: Plan, { faultModel }: Variant): GlueTraffic[] {
     const { scenario } = this.context
     const options = { plan, until: getFaultContext(scenario).until, recordSent: true }
     const run = attemptTrial(() => simulate({ ...scenario, holds: [] }, { ...options }))
-    return findGlue(scenario, allowedFaults, run?.sent ?? [])
+    return findGlue(scenario, faultModel, run?.sent ?? [])
   }
 
   /**
@@ -138,17 +136,17 @@ export class CalmSearch {
    * constant if the links allow that: a crash that is aimed in a random network needs every delay.
    */
   private createCalmPlan(): Plan {
-    const { original, limits, fixedLatencies } = this.context
+    const { original, faultModel, fixedLatencies } = this.context
     const { seed, parameters, initial, faults, conditions, operations } = original.plan
     const plan = {
       seed,
       ...(parameters && { parameters }),
       ...(initial && { initial }),
-      faults: faults.filter((timed) => limits.isScripted(timed)),
+      faults: faults.filter((timed) => faultModel.isScripted(timed)),
       conditions,
       operations,
     }
-    const fixed = { ...plan, network: limits.createNetwork(fixedLatencies[0]!) }
+    const fixed = { ...plan, network: faultModel.links.createNetwork(fixedLatencies[0]!) }
     return this.best.breaksLinkRules(fixed) ? plan : fixed
   }
 
@@ -168,19 +166,21 @@ export class CalmSearch {
 }
 
 /** Whether a plan is that of an aimed run: a guided run that has only crashed one kind of glue node. */
-export function isAimedRun({ scenario, limits }: ShrinkContext, { plan, sent = [] }: Run): boolean {
+export function isAimedRun(
+  { scenario, faultModel }: ShrinkContext,
+  { plan, sent = [] }: Run,
+): boolean {
   if (parseGuidedRunNumber(plan.seed) === null) return false
-  const allowedFaults = new AllowedFaults(scenario)
-  if (!mayHaveGlue(scenario, allowedFaults)) return false
+  if (!mayHaveGlue(scenario, faultModel)) return false
   const targets = [
     ...plan.faults.flatMap((timed) => {
-      if (!limits.isGenerated(timed) || !isMovable(timed.fault)) return []
+      if (!faultModel.isGenerated(timed) || !isMovable(timed.fault)) return []
       return timed.fault.type === 'crash' ? timed.fault.node : null
     }),
     ...(plan.pins ?? []).map(({ from, arrivals }) => (arrivals.length === 0 ? from : null)),
   ]
   const kinds = new Set(targets.map((id) => id && scenario.nodes[id]!.definition.kind))
-  const glue = findGlue(scenario, allowedFaults, sent)
+  const glue = findGlue(scenario, faultModel, sent)
   return kinds.size === 1 && glue.some(({ nodeKind }) => kinds.has(nodeKind))
 }
 

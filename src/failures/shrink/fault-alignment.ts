@@ -81,7 +81,7 @@ export class FaultAligner {
   }
 
   private listMovable({ faults, network, pins = [] }: Plan): Entry[] {
-    const generated = faults.filter((timed) => !this.context.limits.isScripted(timed))
+    const generated = faults.filter((timed) => !this.context.faultModel.isScripted(timed))
     return [...generated, ...(network?.pins ?? pins)].filter((entry) => {
       const { position, first } = locate(entry, 'call')
       return position > first || getDelay(entry) > 0
@@ -89,10 +89,12 @@ export class FaultAligner {
   }
 
   private measure({ until: _until, pins: _pins, ...plan }: Plan): Baseline | null {
-    const { trialLog, trials, limits, fixedLatencies } = this.context
+    const { trialLog, trials, faultModel, fixedLatencies } = this.context
     return trialLog.replayOrCompute(() => {
-      const network = limits.createNetwork(plan.network?.latency ?? fixedLatencies.at(-1)!)
-      const faults = plan.faults.filter((timed) => limits.isScripted(timed))
+      const network = faultModel.links.createNetwork(
+        plan.network?.latency ?? fixedLatencies.at(-1)!,
+      )
+      const faults = plan.faults.filter((timed) => faultModel.isScripted(timed))
       const run = trials.simulate(
         { ...plan, faults, conditions: [], network },
         { recordCalls: true, recordSent: true },

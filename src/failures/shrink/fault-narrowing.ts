@@ -43,7 +43,11 @@ export class FaultNarrower {
     const { plan } = best
     if (plan.faults.length > fewEntriesMax) return false
     for (const timed of plan.faults)
-      if (affectsOnlyMessages(timed.fault) && context.limits.isGenerated(timed) && !best.stop()) {
+      if (
+        affectsOnlyMessages(timed.fault) &&
+        context.faultModel.isGenerated(timed) &&
+        !best.stop()
+      ) {
         const alternatives = context.trialLog.replayOrCompute(() => this.listAlternatives(timed))
         alternatives.some((candidates) => this.replace(timed, candidates))
       }
@@ -57,7 +61,11 @@ export class FaultNarrower {
     const { plan } = best
     const holds = plan.faults.flatMap((timed) => {
       const { at, fault } = timed
-      if (fault.type !== 'call' || fault.action.type !== 'hold' || context.limits.isScripted(timed))
+      if (
+        fault.type !== 'call' ||
+        fault.action.type !== 'hold' ||
+        context.faultModel.isScripted(timed)
+      )
         return []
       const { from, to, name, nth, phase, action } = fault
       const message = serialize([at, from, to, name, nth, phase, action.bodyOnly === true])

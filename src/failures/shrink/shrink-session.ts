@@ -1,5 +1,5 @@
+import { FaultModel } from '../../search/fault-model/fault-model.ts'
 import { keepLinkRules } from '../../search/fault-model/pin-correction.ts'
-import { ScenarioLimits } from '../../search/fault-model/fault-model.ts'
 import { Random } from '../../simulator/kernel/random.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
@@ -126,9 +126,9 @@ export class ShrinkSession {
     if (initialRun === null) throw createRecurrenceError(property)
     const { sent = [], triggered = [], violations } = initialRun
     const violation = violations.find((candidate) => candidate.property === property)!
-    const limits = new ScenarioLimits(scenario)
-    const fixedLatencies = limits.listFixedLatencies(sent)
-    const network = limits.createNetwork(fixedLatencies[0]!)
+    const faultModel = new FaultModel(scenario)
+    const fixedLatencies = faultModel.links.listFixedLatencies(sent)
+    const network = faultModel.links.createNetwork(fixedLatencies[0]!)
     // Without its faults a run may be much busier, or may never settle.
     const eventLimit = 10 * initialRun.events + 10_000
     this.declared = declared
@@ -142,7 +142,7 @@ export class ShrinkSession {
     this.originalSize = { ...size, faults }
     this.context = {
       scenario: restrictToProperty(scenario, property),
-      limits,
+      faultModel,
       original: { plan, at: violation.at },
       eventsMax: options.mustNotLengthen ? violation.event : Infinity,
       fixedLatencies,

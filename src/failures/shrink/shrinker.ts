@@ -175,7 +175,10 @@ export class Shrinker {
    */
   private tryFixedLatency(): boolean {
     return this.context.fixedLatencies.some((latency) =>
-      this.best.accept({ ...this.best.plan, network: this.context.limits.createNetwork(latency) }),
+      this.best.accept({
+        ...this.best.plan,
+        network: this.context.faultModel.links.createNetwork(latency),
+      }),
     )
   }
 
@@ -268,7 +271,7 @@ export class Shrinker {
   /** Returns up to `count` plans with earlier faults; none if the scenario fixes a fault's time. */
   private listEarlierPlans(count: number): Plan[] {
     const plan = this.best.plan
-    return plan.faults.some((timed) => this.context.limits.isScripted(timed))
+    return plan.faults.some((timed) => this.context.faultModel.isScripted(timed))
       ? []
       : listEarlierVariants(plan, count)
   }
@@ -314,7 +317,7 @@ export class Shrinker {
    * names in the plan: with smaller sides, a partition might leave no majority.
    */
   private removeLinks(timed: TimedFault, removed: ReadonlySet<string>): TimedFault {
-    if (!affectsLinks(timed.fault) || !this.context.limits.isGenerated(timed)) return timed
+    if (!affectsLinks(timed.fault) || !this.context.faultModel.isGenerated(timed)) return timed
     return { ...timed, fault: restrictFault(timed.fault, removed) ?? timed.fault }
   }
 
@@ -328,11 +331,11 @@ export class Shrinker {
       () => this.context.trials.run(this.best.plan, { recordSent: true })?.sent,
     )
     if (sent === undefined) return
-    const { scenario, limits, trialLog } = this.context
-    const latency = limits.computeMedianLatency(sent)
+    const { scenario, faultModel, trialLog } = this.context
+    const latency = faultModel.links.computeMedianLatency(sent)
     const withPins = (pins: Pin[]) => ({
       ...this.best.plan,
-      network: limits.createNetwork(latency, pins),
+      network: faultModel.links.createNetwork(latency, pins),
     })
     // On a slow or dead link, hardly any pin could be removed again.
     const needsPins =

@@ -18,7 +18,7 @@ import {
 import type { BestPlan, ShrinkContext } from './best-plan.ts'
 import { TimerRanges } from './timer-ranges.ts'
 
-/** Simplifies the values in a plan's entries, within the `ScenarioLimits`. */
+/** Simplifies the values in a plan's entries, within the `FaultModel`. */
 export class ValueSimplifier {
   private readonly context: ShrinkContext
   private readonly best: BestPlan
@@ -42,7 +42,7 @@ export class ValueSimplifier {
         this.simplify(
           () =>
             listSimplerOperations(this.best.plan.operations[node]![index]).filter((variant) =>
-              this.context.limits.allowsOperation(node, variant),
+              this.context.faultModel.workload.allowsOperation(node, variant),
             ),
           (operation) => ({
             ...this.best.plan,
@@ -61,7 +61,8 @@ export class ValueSimplifier {
           const isWorthTrying = ({ arrivals }: Pin) =>
             pins.length <= fewEntriesMax || arrivals.length < pin.arrivals.length
           return listSimplerPins(pin).filter(
-            (variant) => isWorthTrying(variant) && this.context.limits.allowsPin(pin, variant),
+            (variant) =>
+              isWorthTrying(variant) && this.context.faultModel.allowsPinChange(pin, variant),
           )
         },
         (pin) => ({
@@ -87,7 +88,7 @@ export class ValueSimplifier {
       locations,
     ).filter(
       (variant) =>
-        this.context.limits.allowsFault(faults, index, variant) &&
+        this.context.faultModel.allowsFaultChange(faults, index, variant) &&
         (getEndTime(variant) <= end || !this.best.mustEndFaults()),
     )
   }

@@ -21,7 +21,7 @@ export function removeReplaceableEntries(
   best: ShortestRun,
   { stop }: { readonly stop: () => boolean },
 ): Necessity {
-  const { scenario } = best.limits
+  const { scenario } = best.faultModel
   const trials = new TrialRunner(scenario, best.current.run.violations[0]!)
   const isSpent = () => trials.cost > workMax || stop()
   const { length } = best.current.steps

@@ -1,3 +1,5 @@
+import { FaultModel } from '../../search/fault-model/fault-model.ts'
+import { listLinkFaults } from '../../search/fault-model/link-table.ts'
 import { breaksLinkRules } from '../../search/fault-model/pin-correction.ts'
 import { runOverheads } from '../../search/runs/run-costs.ts'
 import { getOrCreate, sumBy } from '../../simulator/data/collections.ts'
@@ -13,8 +15,8 @@ import { ControlCheck } from '../trials/control-check.ts'
 import type { SilenceTest } from '../trials/silence.ts'
 import { attemptTrial } from '../trials/trial-runner.ts'
 import { type RecordedSteps, recordSteps } from './record-steps.ts'
+import { listDisturbed } from './steered-network.ts'
 import { allTimings, SteeredRun, type Timing } from './steered-run.ts'
-import { SteeringLimits } from './steering-limits.ts'
 import { dependsOnEnd, listActiveSteps, type StepList } from './step.ts'
 
 /** The work of all attempts to shorten one failure. */
@@ -34,12 +36,14 @@ type Rejections = Map<Timing, Pick<StepWork, 'cost' | 'trials'>>
  */
 export class ShortestRun {
   current: RecordedSteps
-  readonly limits: SteeringLimits
+  readonly faultModel: FaultModel
   /**
    * Whether further messages may be lost or held back. False if silence alone may violate the
    * property, because that would prove nothing.
    */
   readonly mayAddLosses: boolean
+  /** See `OutageLimiter`. */
+  private readonly boundsLosses: boolean
   private readonly work: StepWork
   private readonly violation: Violation
   private readonly control: ControlCheck
@@ -60,7 +64,7 @@ export class ShortestRun {
     const { run, plan } = start
     const violation = run.violations[0]!
     this.current = start
-    this.limits = new SteeringLimits(scenario)
+    this.faultModel = new FaultModel(scenario)
     this.work = work
     this.violation = violation
     const eventLimit = 10 * run.events + 1_000
@@ -69,11 +73,10 @@ export class ShortestRun {
     this.until = dependsOnEnd(scenario, violation) ? run.endedAt : undefined
     this.mayAddLosses =
       wantsLosses &&
-      (this.limits.canDisturbMessages || this.limits.canOutlastTimers(start)) &&
+      canDisturbMessages(this.faultModel, start) &&
       this.until === undefined &&
       this.control.silence.allowsLosses()
-    if (this.mayAddLosses && this.control.silence.failsBySilence())
-      this.limits = new SteeringLimits(scenario, true)
+    this.boundsLosses = this.mayAddLosses && this.control.silence.failsBySilence()
   }
 
   /** False if the current run has pins that steering is not allowed to repeat. */
@@ -117,18 +120,18 @@ export class ShortestRun {
   }
 
   tryPlan(plan: Plan, isBetter: (candidate: RecordedSteps) => boolean): boolean {
-    const { limits, control, current } = this
+    const { faultModel, control, current } = this
     // The run of a larger variant names nodes that this one lacks.
     const isSameVariant = plan.parameters === current.plan.parameters
-    const excessMax = isSameVariant ? limits.countExcessFaults(current.plan.faults) : 0
-    if (limits.countExcessFaults(plan.faults) > excessMax) return false
+    const excessMax = isSameVariant ? faultModel.countExcessFaults(current.plan.faults) : 0
+    if (faultModel.countExcessFaults(plan.faults) > excessMax) return false
     const scenario = {
-      ...limits.scenario,
-      events: Math.min(limits.scenario.events, this.eventsMax),
+      ...faultModel.scenario,
+      events: Math.min(faultModel.scenario.events, this.eventsMax),
     }
     const candidate = this.attempt(() => recordSteps(scenario, plan))
-    if (candidate === null || !isBetter(candidate) || !limits.allowsPins(candidate.run))
-      return false
+    if (candidate === null || !isBetter(candidate)) return false
+    if (faultModel.listDisallowedPins(candidate.run, this.boundsLosses).length > 0) return false
     if (breaksLinkRules(scenario, plan)) return false
     const violation = candidate.run.violations[0]!
     const after = { plan, at: violation.at }
@@ -147,11 +150,12 @@ export class ShortestRun {
     timing: Timing,
     disturbed?: ReadonlySet<string>,
   ): SteeredRun | null {
-    const { limits, until, eventsMax } = this
+    const { faultModel, until, eventsMax } = this
     const result = this.attempt(() => {
-      const steered = new SteeredRun(limits, list, {
+      const steered = new SteeredRun(faultModel, list, {
         timing,
         mayDisturb: ({ key }) => disturbed?.has(key) ?? true,
+        boundsLosses: this.boundsLosses,
         until,
         eventsMax,
       })
@@ -171,7 +175,7 @@ export class ShortestRun {
   }
 
   private listDisturbable(list: StepList): ReadonlySet<string> | undefined {
-    return this.mayAddLosses ? undefined : this.limits.listDisturbed(list)
+    return this.mayAddLosses ? undefined : listDisturbed(this.faultModel, list)
   }
 
   private get eventsMax(): number {
@@ -199,7 +203,7 @@ export class ShortestRun {
     const countEntries = ({ faults, conditions, operations }: Plan) =>
       sumBy([faults, conditions, ...Object.values(operations)], ({ length }) => length)
     const countNodes = (each: Plan) =>
-      Object.keys(selectVariant(this.limits.scenario, each).nodes).length
+      Object.keys(selectVariant(this.faultModel.scenario, each).nodes).length
     const difference =
       stepCount - current.steps.length ||
       countEntries(plan) - countEntries(current.plan) ||
@@ -207,4 +211,19 @@ export class ShortestRun {
       (plan.until ?? Infinity) + ms(1) - current.run.endedAt
     return difference < 0
   }
+}
+
+/** Whether a message may be lost or late, if only because a link is at times slower than a server's timer. */
+function canDisturbMessages({ scenario, links, deliveries }: FaultModel, list: StepList): boolean {
+  if (deliveries.canDisturbMessages || listLinkFaults(scenario).includes('loss')) return true
+  const nodes = Object.keys(scenario.nodes)
+  return list.steps
+    .filter(
+      ({ kind, node }) => kind === 'timeout' && scenario.nodes[node]?.definition.client === false,
+    )
+    .some(
+      ({ node: to, delay }) =>
+        delay > 0 &&
+        nodes.some((from) => from !== to && links.get({ from, to }).latencyMax > delay),
+    )
 }

@@ -1,12 +1,8 @@
 // Lists of steps whose plans have fewer operations, faults or nodes, or shorter waits. The plan
 // shrinker cannot make these changes, because each shifts the counts and times of all that follows.
 
-import {
-  findStartTimeMin,
-  getStartTime,
-  getThinkTime,
-  type ScenarioLimits,
-} from '../../search/fault-model/fault-model.ts'
+import type { FaultModel } from '../../search/fault-model/fault-model.ts'
+import { getStartTime, getThinkTime } from '../../search/fault-model/workload-limits.ts'
 import { groupBy, sortBy } from '../../simulator/data/collections.ts'
 import { deserialize, serialize } from '../../simulator/data/serialize.ts'
 import { isRecovery } from '../../simulator/faults/recovery.ts'
@@ -68,13 +64,13 @@ export function* listShorterPauses(
   { plan }: StepList,
   client: NodeId,
   index: number,
-  limits: ScenarioLimits,
+  faultModel: FaultModel,
 ): Generator<Change> {
   const all = plan.operations[client]!
   for (const variant of listSimplerOperations(all[index]))
     if (
       getThinkTime(variant)! < getThinkTime(all[index])! &&
-      limits.allowsOperation(client, variant)
+      faultModel.workload.allowsOperation(client, variant)
     )
       yield {
         plan: { ...plan, operations: { ...plan.operations, [client]: all.with(index, variant) } },
@@ -82,12 +78,12 @@ export function* listShorterPauses(
 }
 
 /** Moves all operations of a client earlier, if its workload draws their start times. */
-export function listEarlierStarts(scenario: Scenario, plan: Plan, client: NodeId): Plan[] {
+export function listEarlierStarts({ workload }: FaultModel, plan: Plan, client: NodeId): Plan[] {
   const all = plan.operations[client]!
   const starts = all.flatMap((operation) => getStartTime(operation) ?? [])
   if (starts.length === 0 || starts.length < all.length) return []
   const first = Math.min(...starts)
-  const earliest = findStartTimeMin(scenario, client)
+  const earliest = workload.getStartTimeMin(client)
   return listSimplerTimes(first)
     .filter((time) => time >= earliest && time < first)
     .map((time) => {
@@ -128,13 +124,13 @@ export function* listFaultRemovals({ plan }: StepList, index: number): Generator
 export function* listShorterFaults(
   { plan }: StepList,
   index: number,
-  limits: ScenarioLimits,
+  faultModel: FaultModel,
 ): Generator<Change> {
   const { at, fault } = plan.faults[index]!
   const duration = getDuration(fault) ?? 0
   for (const lasts of listSimplerTimes(duration)) {
     const variant = { at, fault: { ...fault, lasts } }
-    if (lasts > 0 && lasts < duration && limits.allowsFault(plan.faults, index, variant))
+    if (lasts > 0 && lasts < duration && faultModel.allowsFaultChange(plan.faults, index, variant))
       yield { plan: { ...plan, faults: plan.faults.with(index, variant) } }
   }
 }

@@ -1,16 +1,20 @@
 // The messages of a steered run. Each is first given the outcome that it has if no step asks for it:
 // it is lost, or arrives at some allowed time. A step may then bring it forward.
 
-import type { OutageLimiter } from '../../search/fault-model/outage-limiter.ts'
+import type { FaultModel } from '../../search/fault-model/fault-model.ts'
+import {
+  type Allowance,
+  allowsArrivals,
+  type OutageLimiter,
+} from '../../search/fault-model/outage-limiter.ts'
 import { isInlineTest } from '../../search/runs/base-plan.ts'
-import { appendTo, increment } from '../../simulator/data/collections.ts'
+import { appendTo, groupBy, increment } from '../../simulator/data/collections.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import type { NodeId } from '../../simulator/node/context.ts'
 import { entryKinds } from '../../simulator/simulation/loop/event-list.ts'
 import type { Simulation } from '../../simulator/simulation/simulation.ts'
 import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
-import { type Allowance, allowsArrivals, type SteeringLimits } from './steering-limits.ts'
-import type { Step } from './step.ts'
+import { type Step, type StepList, toStepKey } from './step.ts'
 import type { TrackedMessage } from './step-tracker.ts'
 
 /** A message that has left its sender. */
@@ -38,17 +42,31 @@ export interface DeliveryGoal {
   readonly mayDisturb: boolean
 }
 
+/** Lists the keys of a list's messages that are lost, late or duplicated. */
+export function listDisturbed(
+  { scenario, links }: FaultModel,
+  { steps, losses }: StepList,
+): Set<string> {
+  const disturbed = new Set(losses.map(toStepKey))
+  for (const [key, copies] of groupBy(steps, toStepKey)) {
+    const { kind, from, node: to } = copies[0]!
+    // The steps of another variant may name nodes that this one lacks.
+    if (!Object.hasOwn(scenario.nodes, from) || !Object.hasOwn(scenario.nodes, to)) continue
+    const arrivals = copies.map(({ delay }) => delay)
+    if (kind === 'deliver' && links.isDisturbance({ from, to, arrivals })) disturbed.add(key)
+  }
+  return disturbed
+}
+
 export class SteeredNetwork {
   private readonly simulation: Simulation
-  private readonly limits: SteeringLimits
   private readonly outages: OutageLimiter
   private readonly transits: Transit[] = []
   private readonly transitsByLink = new Map<string, Transit[]>()
 
-  constructor(simulation: Simulation, limits: SteeringLimits) {
+  constructor(simulation: Simulation, outages: OutageLimiter) {
     this.simulation = simulation
-    this.limits = limits
-    this.outages = limits.createOutageLimiter()
+    this.outages = outages
   }
 
   /** In the order of sending. */
@@ -59,7 +77,7 @@ export class SteeredNetwork {
   depart(input: TrackedMessage, goal: DeliveryGoal): Transit {
     const { now: sentAt, plan, components } = this.simulation
     const { from, node: to, name, sent } = input
-    const allowance = this.limits.getAllowance(this.outages, { from, to }, name, sentAt)
+    const allowance = this.outages.getAllowance({ from, to }, name, sentAt)
     const latency = components.network.getFixedLatency(sent.from, sent.to, plan.network!.latency)
     const isCut = components.network.isBlocked(sent.from, sent.to)
     const hasCallFault = plan.faults.some(

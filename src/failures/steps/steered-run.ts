@@ -5,17 +5,18 @@
 //
 // A steered run proves nothing. It yields an ordinary plan, which the caller must run and check.
 
+import type { FaultModel } from '../../search/fault-model/fault-model.ts'
 import { appendTo, groupBy, sortBy } from '../../simulator/data/collections.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { sortByTime } from '../../simulator/faults/generator.ts'
 import { getEndTime } from '../../simulator/faults/recovery.ts'
+import { faultTraits, getDuration } from '../../simulator/faults/traits.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { AnyMessage, NodeId } from '../../simulator/node/context.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import { type TimerPin, TimerPinFactory } from '../../simulator/simulation/scenario/timer-pins.ts'
 import { type Run, Simulation } from '../../simulator/simulation/simulation.ts'
 import { SteeredNetwork, type Transit } from './steered-network.ts'
-import type { SteeringLimits } from './steering-limits.ts'
 import { listActiveSteps, type Step, type StepList, toStepKey } from './step.ts'
 import { type StepInput, StepTracker, type TrackedTimer } from './step-tracker.ts'
 
@@ -31,6 +32,8 @@ export interface SteeringOptions {
   readonly timing: Timing
   /** Whether a message may be lost, late or duplicated. By default, all may. */
   readonly mayDisturb?: (message: StepInput) => boolean
+  /** See `OutageLimiter`. */
+  readonly boundsLosses?: boolean
   /** After the list, the run goes on until this time. */
   readonly until?: Micros | undefined
   /** How long a step waits for a message that was not sent, and the run after its last step. */
@@ -45,6 +48,14 @@ const timerAttemptsMax = 3
 function roundUpDelay({ draw }: TrackedTimer, delay: Micros): Micros {
   const resolution = draw?.model.resolution ?? 1
   return Math.ceil(delay / resolution) * resolution
+}
+
+/** Whether a fault could have been generated for another time. */
+function isMovable(faultModel: FaultModel, timed: TimedFault): boolean {
+  const { fault } = timed
+  const isClockFault = fault.type === 'clockJump' || fault.type === 'clockDrift'
+  const isStandalone = faultTraits[fault.type].isStandalone && getDuration(fault) !== undefined
+  return (isClockFault || isStandalone === true) && faultModel.isGenerated(timed)
 }
 
 export class SteeredRun {
@@ -66,18 +77,20 @@ export class SteeredRun {
   private isListOver = false
 
   /** @param list Its plan must have a pinned network. */
-  constructor(limits: SteeringLimits, list: StepList, options: SteeringOptions) {
+  constructor(faultModel: FaultModel, list: StepList, options: SteeringOptions) {
     const { pins: _pins, timers: _timers, draws: _draws, until: _until, ...plan } = list.plan
-    const { scenario } = limits
+    const { scenario } = faultModel
     const { timing, eventsMax } = options
     this.list = list
     this.options = options
     this.stepsByKey = groupBy(list.steps, toStepKey)
     this.tracker = new StepTracker({ steps: list.steps, match: (input) => this.match(input) })
-    const faults = plan.faults.filter((timed) => timing === 'recorded' || !limits.isMovable(timed))
+    const faults = plan.faults.filter(
+      (timed) => timing === 'recorded' || !isMovable(faultModel, timed),
+    )
     const bounded = { ...scenario, events: Math.min(scenario.events, eventsMax) }
     this.simulation = new Simulation(bounded, {
-      plan: { ...plan, faults, network: limits.declared.createNetwork(plan.network!.latency) },
+      plan: { ...plan, faults, network: faultModel.links.createNetwork(plan.network!.latency) },
       messages: 'trusted',
       interceptor: this.tracker,
       fates: { next: (_from, _to, message) => this.decideDelivery(message) },
@@ -87,7 +100,8 @@ export class SteeredRun {
       },
     })
     this.tracker.attach(this.simulation)
-    this.network = new SteeredNetwork(this.simulation, limits)
+    const outages = faultModel.createOutageLimiter(options.boundsLosses)
+    this.network = new SteeredNetwork(this.simulation, outages)
   }
 
   execute(): Run {

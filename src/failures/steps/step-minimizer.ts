@@ -3,7 +3,7 @@
 // does not need. It then removes the pins that make no difference, and separates the disturbances that
 // the bug needs from those that only shorten the run.
 
-import { ScenarioLimits } from '../../search/fault-model/fault-model.ts'
+import { FaultModel } from '../../search/fault-model/fault-model.ts'
 import { getSteeredEventCost } from '../../search/runs/run-costs.ts'
 import { sumBy } from '../../simulator/data/collections.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
@@ -139,10 +139,10 @@ export function minimizeSteps(
 function pinNetwork(scenario: Scenario, plan: Plan): Plan {
   if (plan.network !== undefined) return plan
   const { sent = [] } = simulate(scenario, { plan, recordSent: true })
-  const limits = new ScenarioLimits(scenario)
+  const { links } = new FaultModel(scenario)
   return {
     ...plan,
-    network: limits.createNetwork(limits.computeMedianLatency(sent), sent.map(toPin)),
+    network: links.createNetwork(links.computeMedianLatency(sent), sent.map(toPin)),
   }
 }
 
@@ -198,7 +198,7 @@ class StepMinimizer {
     this.best = this.createShortestRun(start, plan, silence)
     this.needsDisturbance =
       plan.faults.some(({ fault }) => isExpressibleAsSteps(fault)) ||
-      plan.network!.pins.some((pin) => this.best.limits.isDisturbance(pin))
+      plan.network!.pins.some((pin) => this.best.faultModel.links.isDisturbance(pin))
   }
 
   /** Changes when operations start. That adds no pin, so even a small gain is worth keeping. */
@@ -252,7 +252,7 @@ class StepMinimizer {
     })
     const { pins } = plan.network!
     // Without a loss there is usually another step, so the other pins are tried first.
-    const fixed = pins.filter((pin) => best.limits.isDisturbance(pin))
+    const fixed = pins.filter((pin) => best.faultModel.links.isDisturbance(pin))
     minimize(
       pins.filter((pin) => !fixed.includes(pin)),
       (kept) => accept(withPins(pins.filter((pin) => fixed.includes(pin) || kept.includes(pin)))),
@@ -308,7 +308,7 @@ class StepMinimizer {
       // Otherwise losses could take the place of a crash, which explains more.
       const mayGo = this.needsDisturbance && !isOnlyPartition(best.current.plan, count - 1)
       if (mayGo && this.tryEach(listFaultRemovals(best.current, count - 1))) continue
-      this.tryEach(listShorterFaults(best.current, count - 1, best.limits.declared))
+      this.tryEach(listShorterFaults(best.current, count - 1, best.faultModel))
     }
   }
 
@@ -318,7 +318,7 @@ class StepMinimizer {
     const isShorter = ({ steps }: RecordedSteps) => steps.length < best.current.steps.length
     for (const client of Object.keys(best.current.plan.operations))
       if (!this.generatedClients.includes(client))
-        for (const plan of listEarlierStarts(best.limits.scenario, best.current.plan, client))
+        for (const plan of listEarlierStarts(best.faultModel, best.current.plan, client))
           if (this.options.stop() || best.tryPlan(plan, isShorter)) break
   }
 
@@ -341,7 +341,7 @@ class StepMinimizer {
       if (!this.generatedClients.includes(client))
         for (let index = length - 1; index >= 0; index--)
           if (!this.tryEach(listOperationRemovals(best.current, client, index)))
-            this.tryEach(listShorterPauses(best.current, client, index, best.limits.declared))
+            this.tryEach(listShorterPauses(best.current, client, index, best.faultModel))
   }
 
   private reduceSize(): void {
@@ -350,9 +350,8 @@ class StepMinimizer {
     for (const list of listSmallerSizes(this.declared, this.property, current)) {
       if (this.options.stop()) return
       const smaller = this.createShortestRun(current, list.plan)
-      const { declared } = smaller.limits
       const hasValidFaults = list.plan.faults.every(
-        (timed) => declared.isScripted(timed) || declared.isGenerated(timed),
+        (timed) => smaller.faultModel.judgeFault(timed, list.plan.seed) === 'allowed',
       )
       if (!hasValidFaults || !smaller.tryList(list)) continue
       this.best = smaller

@@ -2,7 +2,7 @@
 // necessary if the failure needs it to recur. The necessary faults are complete if the plan still fails
 // without all the others at once, which it does not if two of those replace each other.
 
-import { AllowedDeliveries } from '../../search/fault-model/allowed-deliveries.ts'
+import { FaultModel } from '../../search/fault-model/fault-model.ts'
 import { groupBy, sortBy } from '../../simulator/data/collections.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
@@ -34,10 +34,9 @@ const drawMax = 0xffff_ffff
 /** Names the entries that are no faults, because they only fix a delay within its usual range. */
 export function listTimingEntries(scenario: Scenario, plan: Plan): string[] {
   const { pin } = listScriptEntries(plan)
-  const nodes = Object.keys(scenario.nodes)
-  const links = new AllowedDeliveries(scenario, [], false)
+  const { links } = new FaultModel(scenario)
   const isUsual = ({ from, to, arrivals, damage, fails }: Pin) => {
-    const { behaviour } = links.getLimits(nodes.indexOf(from), nodes.indexOf(to))
+    const behaviour = links.getBehaviour({ from, to }, [])
     return !damage && !fails && arrivals.length === 1 && arrivals[0]! <= behaviour.latency(drawMax)
   }
   return [

@@ -7,7 +7,7 @@
 // fault, and a partition as short as those that the scenario generates suffices: correct code has to
 // tolerate that one. It may still fail in a longer silence.
 
-import { AllowedFaults } from '../../search/fault-model/fault-templates.ts'
+import { FaultModel } from '../../search/fault-model/fault-model.ts'
 import { getOrCreate, groupBy } from '../../simulator/data/collections.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
@@ -56,7 +56,7 @@ export class SilenceTest {
   private readonly nodes: readonly NodeId[]
   private readonly stop: () => boolean
   private readonly results = new Map<Silence, Effect>()
-  private allowed: AllowedFaults | undefined
+  private faultModel: FaultModel | undefined
 
   /**
    * @param scenario The variant for the plan.
@@ -173,12 +173,12 @@ export class SilenceTest {
 
   /** For how long the scenario's generators may cut off these nodes, if they may. */
   private findLongestPartition(silent: readonly NodeId[]): Micros | undefined {
-    const allowed = (this.allowed ??= new AllowedFaults(this.scenario))
+    const { templates } = (this.faultModel ??= new FaultModel(this.scenario))
     const servers = silent.filter((id) => !this.isClient(id))
-    if (servers.length > 1 && allowed.deliveries.limitsPartitions) return undefined
+    if (servers.length > 1 && templates.limitsPartitions) return undefined
     const durations = (servers.length > 0 ? servers : silent).map((id) =>
-      allowed
-        .listTemplates('partition', id)
+      templates
+        .list('partition', id)
         .reduce((longest, { limits }) => Math.max(longest, limits.outage.durationMax), 0),
     )
     return Math.min(...durations) || undefined

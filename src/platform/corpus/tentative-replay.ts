@@ -5,7 +5,7 @@ import type { RegressionSearch } from '../../failures/regression/regression-sear
 import { hasProperty } from '../../failures/replay/adapt-failure.ts'
 import type { FailureRecord } from '../../failures/replay/failure-record.ts'
 import { digestMessage, getOwnMessage } from '../../failures/replay/message-summary.ts'
-import { allowedFaults } from '../../search/campaign/batch.ts'
+import { listFaultKinds } from '../../search/fault-model/possible-faults.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { faultLabel } from '../../simulator/faults/label.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
@@ -80,7 +80,7 @@ function hasMessage({ violations }: Run, { messageDigest }: FailureRecord): bool
 }
 
 function allowsFaultKinds(scenario: Scenario, { plan }: FailureRecord): boolean {
-  const allowed = [...allowedFaults(scenario)]
+  const allowed = [...listFaultKinds(scenario)]
   // Shrinking turns these faults into the loss or the delay of single messages.
   if (allowed.some((label) => /^(?:partition|degrade|clog)/.test(label)))
     allowed.push('loss', 'delay')

@@ -2,8 +2,7 @@
 // does not depend on how seeds were divided among workers.
 
 import { fromKeys, mapValues, sumBy } from '../../simulator/data/collections.ts'
-import { listPossibleKinds } from '../../simulator/faults/generator.ts'
-import { diskEffectLabel, faultLabel, nodesMinByKind } from '../../simulator/faults/label.ts'
+import { diskEffectLabel } from '../../simulator/faults/label.ts'
 import { type Diagnostic, mergeDiagnostics } from '../../simulator/kernel/diagnostics.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { DigestSum } from '../../simulator/kernel/trace-hash.ts'
@@ -19,17 +18,12 @@ import { identifyFailure } from '../../simulator/simulation/properties/failure-i
 import { addOperationLatency } from '../../simulator/simulation/recording/operation-latency.ts'
 import type { IgnoredMessages } from '../../simulator/simulation/recording/statistics.ts'
 import { listProperties } from '../../simulator/simulation/scenario/parameters.ts'
-import {
-  getFaultContext,
-  hasEmptyWorkload,
-  type Plan,
-} from '../../simulator/simulation/scenario/plan.ts'
+import { hasEmptyWorkload, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { isExpectedIn } from '../../simulator/simulation/scenario/swarm.ts'
-import { checkScenarioCopy } from '../../simulator/simulation/scenario/validate-scenario.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { addDepartureCounts, type DepartureCount } from '../departures/departure-count.ts'
-import { listLinkFaults } from '../fault-model/link-table.ts'
+import { listFaultKinds } from '../fault-model/possible-faults.ts'
 import type { GuidedRunResult } from '../guided/confirmed-run.ts'
 import {
   type SearchCounts,
@@ -166,7 +160,7 @@ export function addTallies(...tallies: readonly Partial<Tally>[]): Tally {
 
 /** Creates a batch with a zero count for every allowed fault kind and every property. */
 export function emptyBatch(scenario: Scenario): Batch {
-  const faults = fromKeys(allowedFaults(scenario), () => 0)
+  const faults = fromKeys(listFaultKinds(scenario), () => 0)
   // Properties that must hold in every run, must fail in some run, and must be true in some run.
   const declaredProperties = listProperties(scenario)
   const properties = Object.fromEntries(
@@ -344,22 +338,6 @@ export function mergeBatches(...batches: readonly Batch[]): Batch {
     failures: trimFailures(sortBySeed(batches.flatMap((batch) => batch.failures))),
     shown: firstPerIdentity(sortBySeed(batches.flatMap((batch) => batch.shown))),
   }
-}
-
-/**
- * Lists every fault kind that the scenario's scheduled faults, generators, triggers and network can
- * produce.
- */
-export function allowedFaults(scenario: Scenario): string[] {
-  checkScenarioCopy(scenario)
-  const { faults } = scenario
-  const context = getFaultContext(scenario)
-  const listed = faults.flatMap((source) => {
-    if ('generate' in source) return listPossibleKinds(source, context)
-    return 'fault' in source ? [faultLabel(source.fault)] : []
-  })
-  const possible = listed.filter((kind) => context.nodes.length >= (nodesMinByKind[kind] ?? 0))
-  return [...new Set([...possible, ...listLinkFaults(scenario)])]
 }
 
 function findCommonHash(batches: readonly Batch[]): string | undefined {

@@ -1,25 +1,18 @@
 import { mapToIndexes } from '../../simulator/data/collections.ts'
-import type { Fault } from '../../simulator/faults/fault.ts'
 import { affectsLinks } from '../../simulator/faults/traits.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { createLatencySampler } from '../../simulator/network/latency.ts'
 import type { LinkBehaviour } from '../../simulator/network/link-behaviour.ts'
 import { listCutPairs } from '../../simulator/network/partition.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { getChangeTraits, highDraw, type LinkChange, LinkTable, type Route } from './link-table.ts'
-
-/** Bounds an outage of a node or link. Times are in µs. */
-export interface OutageLimit {
-  readonly durationMax: Micros
-  /** The time without a disturbance that ends an outage. */
-  readonly recoveryTime: Micros
-}
-
-/** A fault that a generator drew, with the limit of that generator. */
-interface SampledFault {
-  readonly fault: Fault
-  readonly limits: { readonly outage: OutageLimit }
-}
+import type { FaultTemplate, FaultTemplates, OutageLimit } from './fault-templates.ts'
+import {
+  getChangeTraits,
+  highDraw,
+  type LinkChange,
+  type LinkTable,
+  type Route,
+} from './link-table.ts'
 
 /** What a guided run may do to a link's messages. */
 export interface LinkLimits {
@@ -54,15 +47,11 @@ interface LinkEffect {
 /** The draw for which a latency sampler returns its median. */
 const medianDraw = 0x8000_0000
 
-/**
- * Derives the limits of each link from a sample of the scenario's generated faults.
- * @param limitsPartitions Whether the scenario limits how many nodes may be cut off. Losing chosen
- * messages could cut off more, so it is then not allowed.
- */
+/** Derives the limits of each link from a sample of the scenario's generated faults. */
 export class AllowedDeliveries {
   private readonly scenario: Scenario
-  private readonly faults: readonly SampledFault[]
-  readonly limitsPartitions: boolean
+  private readonly faults: readonly FaultTemplate[]
+  private readonly limitsPartitions: boolean
   /** The links that some partition cuts, by `from · nodeCount + to`. */
   private cutLinks: Map<number, OutageLimit> | null = null
   private readonly limitsByLink = new Map<number, LinkLimits>()
@@ -76,13 +65,14 @@ export class AllowedDeliveries {
   /** The median latency between the first and the last server in µs, at least 1. */
   readonly typicalLatency: number
 
-  constructor(scenario: Scenario, faults: readonly SampledFault[], limitsPartitions: boolean) {
+  constructor(scenario: Scenario, links: LinkTable, templates: FaultTemplates) {
+    const { sampled: faults, limitsPartitions } = templates
     this.scenario = scenario
     this.faults = faults
     this.limitsPartitions = limitsPartitions
     this.nodes = Object.keys(scenario.nodes)
-    this.links = new LinkTable(scenario, 'likely')
-    const { network } = this.links
+    this.links = links
+    const { network } = links
     this.effects = faults.flatMap(describeEffect)
     this.canDisturbMessages = faults.some(
       ({ fault: { type } }) =>
@@ -175,7 +165,7 @@ function widen(a: OutageLimit | null, b: OutageLimit | null): OutageLimit | null
   return a === null || (b !== null && b.durationMax > a.durationMax) ? b : a
 }
 
-function describeEffect({ fault, limits: { outage } }: SampledFault): LinkEffect | [] {
+function describeEffect({ fault, limits: { outage } }: FaultTemplate): LinkEffect | [] {
   if (!affectsLinks(fault)) return []
   // A further type needs its effect here, and a decision in `canDisturbMessages`.
   fault.type satisfies 'clog' | 'degrade' | 'delay'

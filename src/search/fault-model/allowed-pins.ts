@@ -2,37 +2,30 @@ import { equal } from '../../simulator/data/equal.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { settlingTime } from '../../simulator/simulation/loop/driver-control.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
-import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import {
   type DeliveryDecision,
   formatPinKey,
   type SentMessage,
 } from '../../simulator/simulation/transport/pinned-network.ts'
-import type { AllowedDeliveries } from './allowed-deliveries.ts'
-import { highDraw } from './link-table.ts'
+import type { FaultModel } from './fault-model.ts'
+import { highDraw, type LinkTable } from './link-table.ts'
 import { CorrectedRun, type LinkState } from './pin-correction.ts'
 
 /**
  * Returns the plan of a guided run with only such pins as correct code must survive: they keep the
  * rules of their links, and do not outlast the faults. It is the same plan if all its pins do.
  */
-export function restrictPins(scenario: Scenario, plan: Plan, deliveries: AllowedDeliveries): Plan {
+export function restrictPins(faultModel: FaultModel, plan: Plan): Plan {
+  const { scenario, links } = faultModel
   if (!plan.pins?.length) return plan
   const adapt = (decision: DeliveryDecision, link: LinkState) =>
-    adaptDecision(decision, link, deliveries, scenario.healAt ?? Infinity)
+    adaptDecision(decision, link, faultModel)
   const options = { recordSent: true, adapt }
   const first = new CorrectedRun(scenario, plan, options)
   const { sent } = first.execute()
   const corrected = first.toPlan()
   if (first.faultsStoppedAt === null) return corrected
-  const nodes = Object.keys(scenario.nodes)
-  const released = releaseOverdueMessages(
-    corrected,
-    sent!,
-    first.faultsStoppedAt,
-    nodes,
-    deliveries,
-  )
+  const released = releaseOverdueMessages(corrected, sent!, first.faultsStoppedAt, links)
   if (equal(released.pins, corrected.pins)) return corrected
   // A slow link may not be able to deliver a message that soon.
   const second = new CorrectedRun(scenario, released, options)
@@ -47,9 +40,9 @@ export function restrictPins(scenario: Scenario, plan: Plan, deliveries: Allowed
 function adaptDecision(
   { arrivals, damage }: DeliveryDecision,
   { route, sentAt, changes, wait }: LinkState,
-  deliveries: AllowedDeliveries,
-  healAt: Micros,
+  { deliveries, scenario }: FaultModel,
 ): DeliveryDecision | null {
+  const healAt = scenario.healAt ?? Infinity
   const { delay, canDuplicate, delayMax, behaviour } = deliveries.getLimitsUnder(route, changes)
   const kept = canDuplicate ? arrivals : arrivals.slice(0, 1)
   if (delay === null && kept.length === 1) return null
@@ -72,14 +65,12 @@ function releaseOverdueMessages(
   plan: Plan,
   sent: readonly SentMessage[],
   faultsStoppedAt: Micros,
-  nodes: readonly string[],
-  deliveries: AllowedDeliveries,
+  links: LinkTable,
 ): Plan {
   const sendTimes = new Map(sent.map((message) => [formatPinKey(message), message.at]))
   const pins = plan.pins?.map((pin) => {
-    const { behaviour } = deliveries.getLimits(nodes.indexOf(pin.from), nodes.indexOf(pin.to))
     const timeLeft = faultsStoppedAt - (sendTimes.get(formatPinKey(pin)) ?? faultsStoppedAt)
-    const releasedDelay = Math.max(0, timeLeft) + behaviour.latency(highDraw)
+    const releasedDelay = Math.max(0, timeLeft) + links.getBehaviour(pin, []).latency(highDraw)
     const arrivals = pin.arrivals.map((delay) =>
       delay < timeLeft + settlingTime ? delay : Math.min(delay, releasedDelay),
     )

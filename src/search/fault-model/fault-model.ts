@@ -1,10 +1,11 @@
-// Keeps a shrunk plan (a run's faults, operations and delays) within what its scenario allows.
-// Otherwise the counterexample could rely on a fault or a latency that the scenario excludes, and
-// still fail once the real bug is fixed.
-// Anything may be removed. A value may change only within its declared range or, if it is already
-// outside (as in a hand-written plan), towards that range.
+// The one answer to the question of what a scenario allows. If a search or a shrinker went beyond that,
+// correct code would fail, and a counterexample would still fail once the real bug is fixed.
+//
+// Generators are opaque functions, and a plan does not record where its faults came from, so the answer
+// has three values. A search or a shrinker adds only what is `allowed`. A replay objects only to what is
+// `forbidden`, because a wrong objection could hide a bug. An entry that is `unknown` may stay in a plan.
 
-import { getOrCreate, mapValues } from '../../simulator/data/collections.ts'
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import {
   countBudgetConflicts,
@@ -14,106 +15,123 @@ import {
 import { getActionDuration, isFaultAction } from '../../simulator/faults/call-fault.ts'
 import type { CallAction, Fault, TimedFault } from '../../simulator/faults/fault.ts'
 import { FaultOrigins } from '../../simulator/faults/fault-origins.ts'
-import type { Span } from '../../simulator/faults/generator.ts'
-import { isServiceFaults } from '../../simulator/faults/service-faults.ts'
-import { Random } from '../../simulator/kernel/random.ts'
-import { type Micros, ms } from '../../simulator/kernel/time.ts'
-import { getFaultContext, type Plan } from '../../simulator/simulation/scenario/plan.ts'
+import type { GeneratorContext, Span } from '../../simulator/faults/generator.ts'
+import { listUnavoidableFaults } from '../../simulator/faults/program-faults.ts'
+import { isRecovery } from '../../simulator/faults/recovery.ts'
+import {
+  isServiceFaults,
+  type ServiceFaultSettings,
+} from '../../simulator/faults/service-faults.ts'
+import { getDuration } from '../../simulator/faults/traits.ts'
+import type { Micros } from '../../simulator/kernel/time.ts'
+import { listJitterFaults } from '../../simulator/simulation/scenario/jitter.ts'
+import { getFaultContext } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import type {
-  Pin,
-  PinnedNetwork,
-  SentMessage,
-} from '../../simulator/simulation/transport/pinned-network.ts'
-import { LinkTable } from './link-table.ts'
+import type { Run } from '../../simulator/simulation/simulation.ts'
+import { formatPinKey, type Pin } from '../../simulator/simulation/transport/pinned-network.ts'
+import { AllowedDeliveries } from './allowed-deliveries.ts'
+import { FaultTemplates, listPrograms } from './fault-templates.ts'
+import { getFaultsEnd, indexLinkPins, restrictPin } from './late-pins.ts'
+import { findExcess, LinkTable } from './link-table.ts'
+import { type Allowance, allowsArrivals, OutageLimiter } from './outage-limiter.ts'
+import {
+  findPossibleFaults,
+  getAction,
+  isServiceFault,
+  isSimilar,
+  type PossibleFaults,
+} from './possible-faults.ts'
+import { WorkloadLimits } from './workload-limits.ts'
 
-/**
- * Returns the pause before a pre-generated client operation (its `after` field) in µs, if it has
- * one.
- */
-export function getThinkTime(operation: unknown): Micros | undefined {
-  const after = (operation as { after?: unknown } | null)?.after
-  return typeof after === 'number' ? after : undefined
-}
+export type Judgement = 'allowed' | 'forbidden' | 'unknown'
 
-/**
- * Returns the shortest pause in µs that a client's workload is known to allow. Workloads do not
- * declare a range, so this generates one and watches its draws: a pause drawn with
- * `random.int(min, max)` allows `min`, and any other pause allows only itself.
- */
-function findThinkTimeMin(scenario: Scenario, client: string): Micros {
-  const random = new RangeRecorder('think times')
-  const bounds = sampleOperations(scenario, client, random)
-    .flatMap((operation) => getThinkTime(operation) ?? [])
-    .map((pause) => random.minByResult.get(pause) ?? pause)
-  return bounds.length === 0 ? 0 : bounds.reduce((a, b) => Math.min(a, b))
-}
-
-/** Returns the time in µs at which an operation starts (its `at` field), if it has one. */
-export function getStartTime(operation: unknown): Micros | undefined {
-  const { at } = Object(operation)
-  return typeof at === 'number' ? at : undefined
-}
-
-/** Returns the earliest start time that a client's workload draws; infinity if it draws none. */
-export function findStartTimeMin(scenario: Scenario, client: string): Micros {
-  const random = new RangeRecorder('start times')
-  return sampleOperations(scenario, client, random)
-    .flatMap((operation) => getStartTime(operation) ?? [])
-    .reduce((min, at) => Math.min(min, random.minByResult.get(at) ?? Infinity), Infinity)
-}
-
-/** Returns a plan with another seed, and the workload that the clients draw from it. */
-export function redrawWorkload(scenario: Scenario, plan: Plan, seed: string): Plan {
-  const draw = (client: string) =>
-    scenario.drawOperations?.(seed, client) ??
-    sampleOperations(scenario, client, new Random(`${seed}/operations/${client}`))
-  return { ...plan, seed, operations: mapValues(plan.operations, (_, client) => draw(client)) }
-}
-
-function sampleOperations(
-  { nodes, until }: Scenario,
-  client: string,
-  random: Random,
-): readonly unknown[] {
-  const spec = nodes[client]
-  const initialNodes = Object.keys(nodes).filter((id) => !nodes[id]!.isLater)
-  const context = { self: client, nodes: initialNodes, until }
-  return spec?.definition.operations?.(spec.options, random, context) ?? []
-}
-
-class RangeRecorder extends Random {
-  /** The lower bound of the range from which each integer was drawn; the highest, if several. */
-  readonly minByResult = new Map<number, number>()
-
-  override int(min: number, max: number): number {
-    const result = super.int(min, max)
-    this.minByResult.set(result, Math.max(min, this.minByResult.get(result) ?? min))
-    return result
-  }
+export interface DisallowedPin {
+  readonly pin: Pin
+  /** Whether it disturbs its message after the faults have ended. */
+  readonly isLate: boolean
 }
 
 /** An outage that no generator could have drawn outweighs all conflicts that a seed may have. */
 const impossibleFaultWeight = 1_000_000
 
-/** Decides which simplifications of a plan its scenario could have produced. */
-export class ScenarioLimits {
-  private readonly scenario: Scenario
-  /** Each client's shortest pause before an operation, in µs. Filled on demand. */
-  private readonly thinkTimeMins = new Map<string, Micros>()
-  private readonly startTimeMins = new Map<string, Micros>()
+export class FaultModel {
+  readonly scenario: Scenario
+  /** The nodes of the system under test, and the time in µs by which all faults must end. */
+  readonly context: GeneratorContext
   readonly origins: FaultOrigins
   readonly links: LinkTable
+  readonly workload: WorkloadLimits
+  /** Whether a trigger's callbacks may inject any fault, which shrinking then writes into the plan. */
+  readonly hasCustomTrigger: boolean
+  private readonly services: readonly ServiceFaultSettings[]
+  private readonly possibleBySeed = new Map<string, PossibleFaults>()
+  /** These parts are costly, and are made when they are first needed. */
+  private readonly lazy: {
+    templates?: FaultTemplates
+    deliveries?: AllowedDeliveries
+    links?: LinkTable
+  } = {}
 
+  /** @param scenario The variant for a plan's parameters. */
   constructor(scenario: Scenario) {
+    const { faults } = scenario
     this.scenario = scenario
-    const generators = scenario.faults.filter((source) => 'generate' in source)
-    this.origins = new FaultOrigins(generators, getFaultContext(scenario))
+    this.context = getFaultContext(scenario)
+    this.origins = new FaultOrigins(
+      faults.filter((source) => 'generate' in source),
+      this.context,
+    )
     this.links = new LinkTable(scenario, 'likely')
+    this.workload = new WorkloadLimits(scenario)
+    this.hasCustomTrigger = faults.some((source) => 'trigger' in source && !isServiceFaults(source))
+    this.services = faults.filter(isServiceFaults).map(({ service }) => service)
+  }
+
+  /** The faults that a search may inject at times of its choice. */
+  get templates(): FaultTemplates {
+    return (this.lazy.templates ??= new FaultTemplates(this.origins))
+  }
+
+  /** What a search may do to individual messages. */
+  get deliveries(): AllowedDeliveries {
+    return (this.lazy.deliveries ??= new AllowedDeliveries(
+      this.scenario,
+      this.links,
+      this.templates,
+    ))
+  }
+
+  /**
+   * Judges a fault by its kind, its node and its duration. Budgets concern a whole schedule: see
+   * `countExcessFaults`.
+   * @param seed That of the plan, for which a generator may draw what its samples lack.
+   */
+  judgeFault(timed: TimedFault, seed: string): Judgement {
+    const { fault } = timed
+    if (this.isScripted(timed) || this.isUnavoidable(fault, seed)) return 'allowed'
+    if (this.services.some((service) => isServiceFault(service, fault))) return 'allowed'
+    if (!this.isPossible(fault, seed)) return this.hasCustomTrigger ? 'unknown' : 'forbidden'
+    return this.isGenerated(timed) ? 'allowed' : 'unknown'
+  }
+
+  /**
+   * Judges a pin (the fixed arrival times of one message).
+   * @param allowance That of its message in a run. No pin is known to be allowed without one.
+   */
+  judgePin(pin: Pin, seed: string, allowance?: Allowance): Judgement {
+    const { canLose, canDelay, canDuplicate } = this.getPossibleFaults(seed)
+    const delayMax = canDelay ? Infinity : this.possibleLinks.get(pin).latencyMax
+    const bounds = { canLose, delayMax, copyDelayMax: canDuplicate ? Infinity : -1 }
+    if (findExcess(bounds, pin.arrivals) === undefined)
+      return allowance && allowsArrivals(allowance, pin.arrivals) ? 'allowed' : 'unknown'
+    // The pin may record the effect of another fault.
+    const mayBeEffect = pin.over !== undefined || this.services.length > 0 || this.hasCustomTrigger
+    return mayBeEffect ? 'unknown' : 'forbidden'
   }
 
   /** Whether the scenario prescribes this fault with this time, so that neither may change. */
   isScripted({ at, fault }: TimedFault): boolean {
+    // Only listed faults can have a predicate, and a plan holds copies of those.
     if (fault.type === 'delay' && fault.where !== undefined) return true
     return this.scenario.faults.some(
       (source) => 'at' in source && source.at === at && equal(source.fault, fault),
@@ -126,8 +144,11 @@ export class ScenarioLimits {
     return !this.isScripted(timed) && this.origins.listGenerators(drawn).length > 0
   }
 
-  /** Whether the fault at `index` of a schedule may be replaced by `variant`. */
-  allowsFault(schedule: readonly TimedFault[], index: number, variant: TimedFault): boolean {
+  /**
+   * Whether the fault at `index` of a schedule may be replaced by `variant`. A value may change only
+   * within its declared range or, if it is already outside (as in a hand-written plan), towards it.
+   */
+  allowsFaultChange(schedule: readonly TimedFault[], index: number, variant: TimedFault): boolean {
     const current = schedule[index]!
     // Reducing an outage to one of its nodes removes the faults of the others.
     if (variant.fault.type !== current.fault.type) return true
@@ -138,54 +159,14 @@ export class ScenarioLimits {
     )
   }
 
-  /** Whether a pin (a message's fixed arrival times) may be replaced by `variant`. */
-  allowsPin(current: Pin, variant: Pin): boolean {
+  /** Whether a pin may be replaced by `variant`. */
+  allowsPinChange(current: Pin, variant: Pin): boolean {
     const { latencyMin, latencyMax } = this.links.get(current)
     const range: Span = [latencyMin, latencyMax]
     return (
       variant.arrivals.length < current.arrivals.length ||
       variant.arrivals.every((delay, copy) => isNoFurtherOut(delay, current.arrivals[copy]!, range))
     )
-  }
-
-  /** Whether a client's workload could pause as briefly before an operation as `variant` does. */
-  allowsOperation(client: string, variant: unknown): boolean {
-    const min = getOrCreate(this.thinkTimeMins, client, () =>
-      findThinkTimeMin(this.scenario, client),
-    )
-    return (getThinkTime(variant) ?? min) >= min
-  }
-
-  /** See {@link findStartTimeMin}. */
-  getStartTimeMin(client: string): Micros {
-    return getOrCreate(this.startTimeMins, client, () => findStartTimeMin(this.scenario, client))
-  }
-
-  /** Returns a network without randomness, which keeps the scenario's special links. */
-  createNetwork(latency: Micros, pins: readonly Pin[] = []): PinnedNetwork {
-    return { latency, pins, ...(this.links.hasSpecialLinks && { keepsLinks: true }) }
-  }
-
-  /**
-   * Returns constant latencies to try in µs: round values within the range that the run used. A
-   * slower network could violate properties that hold in the scenario.
-   */
-  listFixedLatencies(sent: readonly SentMessage[]): readonly Micros[] {
-    const delays = listDelays(sent)
-    const [min = 0, max = ms(1)] = [delays[0], delays.at(-1)]
-    const round = [ms(1), ms(5), ms(10), ms(20), ms(50)].filter(
-      (latency) => latency >= roundDownToMs(min) && latency <= max,
-    )
-    const median = delays[delays.length >> 1]!
-    const candidates = round.length > 0 ? round : [roundDownToMs(median) || median]
-    return [...new Set(candidates.map((latency) => this.clampLatency(latency)))]
-  }
-
-  /** Returns the median delay in µs, in whole milliseconds if the scenario allows that. */
-  computeMedianLatency(sent: readonly SentMessage[]): Micros {
-    const delays = listDelays(sent)
-    const median = delays[delays.length >> 1] ?? 0
-    return this.clampLatency(Math.max(1, Math.round(median / ms(1))) * ms(1))
   }
 
   /**
@@ -203,17 +184,110 @@ export class ScenarioLimits {
     return conflicts + impossible * impossibleFaultWeight
   }
 
-  /** Returns the nearest latency that the scenario's links can have. */
-  clampLatency(latency: Micros): Micros {
-    const [min, max] = this.links.defaultLatencyRange
-    return Math.min(max, Math.max(min, latency))
+  /** Counts the generated faults that exceed a budget, or join others to an overlong outage. */
+  countExcessFaults(faults: readonly TimedFault[], outages = this.createOutageLimiter()): number {
+    const generated = faults.filter((timed) => this.isGenerated(timed))
+    let count = this.countOverBudget(generated)
+    for (const { at, fault } of generated) {
+      const lasts = getDuration(fault) ?? Infinity
+      const limit = this.templates.findOutageLimit(fault)
+      if (limit === undefined) continue
+      if (lasts > outages.getDurationMax(fault, at, limit)) count++
+      outages.addFault(fault, at, lasts, limit)
+    }
+    return count
+  }
+
+  /** Lists the outages of a schedule that certainly exceed the budgets of their generators. */
+  listForbiddenOutages(schedule: readonly TimedFault[]): TimedFault[] {
+    const { origins } = this
+    if (this.hasCustomTrigger) return []
+    const outages = schedule.filter(
+      (timed) =>
+        isTemporaryOutage(timed.fault) &&
+        !this.isScripted(timed) &&
+        origins.canDraw(timed.fault) &&
+        origins.listGenerators(timed.fault).every(({ within }) => within !== undefined),
+    )
+    const admitted = new Set(filterByGeneratorBudgets(origins, outages))
+    return outages.filter((timed) => !admitted.has(timed))
+  }
+
+  /** Returns the record of one run's outages. See `OutageLimiter` for the parameter. */
+  createOutageLimiter(boundsLosses = false): OutageLimiter {
+    return new OutageLimiter(this.scenario, this.deliveries, boundsLosses)
+  }
+
+  /** Lists the pins of a run with `recordSent` that are not known to be allowed. */
+  listDisallowedPins({ plan, sent, healedAt }: Run, boundsLosses = false): DisallowedPin[] {
+    const outages = this.createOutageLimiter(boundsLosses)
+    this.countExcessFaults(plan.faults, outages)
+    const pins = indexLinkPins(plan)
+    const end = healedAt === undefined ? null : getFaultsEnd(this.scenario, healedAt)
+    return sent!.flatMap((each) => {
+      const allowance = outages.getAllowance(each, each.message.type, each.at)
+      const pin = pins.get(formatPinKey(each))
+      if (pin !== undefined) {
+        const isLate = end !== null && restrictPin(pin, allowance.link, each.at, end) !== pin
+        if (isLate || this.judgePin(pin, plan.seed, allowance) !== 'allowed') return { pin, isLate }
+      }
+      allowance.use(pin?.arrivals ?? [allowance.link.latencyMin])
+      return []
+    })
+  }
+
+  /** Like `restrictPin`, but changes only a pin that is certainly late. */
+  restrictLatePin(pin: Pin, seed: string, sentAt: Micros, healedAt: Micros): Pin | null {
+    const { canStayCut, degradedLatencyMax } = this.getPossibleFaults(seed)
+    // Pins may have taken the place of such a partition.
+    if (canStayCut && pin.arrivals.length === 0) return pin
+    const { at, grace } = getFaultsEnd(this.scenario, healedAt)
+    // A message that is sent on a degraded link keeps its latency when the link heals.
+    const end = { at, grace: Math.max(grace, degradedLatencyMax) }
+    return restrictPin(pin, this.possibleLinks.get(pin), sentAt, end)
+  }
+
+  private get possibleLinks(): LinkTable {
+    return (this.lazy.links ??= new LinkTable(this.scenario, 'possible'))
+  }
+
+  private getPossibleFaults(seed: string): PossibleFaults {
+    return getOrCreate(this.possibleBySeed, seed, () =>
+      findPossibleFaults(this.scenario, seed, this.templates.sampled),
+    )
+  }
+
+  /** Whether a healthy machine has this fault, so that the scenario need not declare it. */
+  private isUnavoidable(fault: Fault, seed: string): boolean {
+    const jitter = listJitterFaults(this.scenario, seed)
+    if (jitter.length > 0) return jitter.some((timed) => isSimilar(timed.fault, fault))
+    const ofPrograms = listPrograms(this.scenario).flatMap(listUnavoidableFaults)
+    return fault.type === 'runtime' || ofPrograms.some((each) => isSimilar(each, fault))
+  }
+
+  private isPossible(fault: Fault, seed: string): boolean {
+    const { examples, canLose, canDelay } = this.getPossibleFaults(seed)
+    const action = getAction(fault)
+    if (isRecovery(fault) || (action.type === 'drop' && canLose)) return true
+    if (action.type === 'hold' && canDelay) return true
+    const lasts = getActionDuration(action)
+    return examples.some((each) => isSimilar(each, fault) && lasts <= this.getDurationMax(each))
+  }
+
+  /** The longest duration in µs of faults like this one; infinity if no range is declared. */
+  private getDurationMax(example: Fault): number {
+    const { origins } = this
+    const drawn = origins.restoreOutage(example)
+    const limits = origins
+      .listGenerators(drawn)
+      .map((generator) => generator.ranges?.(drawn, origins.context).lasts?.[1] ?? Infinity)
+    return limits.length === 0 ? Infinity : Math.max(getActionDuration(example), ...limits)
   }
 
   private allowsAction(current: CallAction, variant: CallAction): boolean {
-    const sources = this.scenario.faults.filter(isServiceFaults)
-    if (sources.length > 0)
-      return sources.some(({ service }) =>
-        isNoFurtherOut(getActionDuration(variant), getActionDuration(current), service.lastFor),
+    if (this.services.length > 0)
+      return this.services.some(({ lastFor }) =>
+        isNoFurtherOut(getActionDuration(variant), getActionDuration(current), lastFor),
       )
     return !isFaultAction(current) || !isFaultAction(variant) || this.allowsTimes(current, variant)
   }
@@ -228,7 +302,7 @@ export class ScenarioLimits {
     const getTime = (fault: object, field: string) =>
       (fault as Record<string, Micros | undefined>)[field] ?? Infinity
     return sources.some((generator) => {
-      const ranges = generator.ranges?.(drawn, this.origins.context) ?? {}
+      const ranges = generator.ranges?.(drawn, this.context) ?? {}
       return (['lasts', 'by'] as const).every((field) => {
         const time = getTime(current, field)
         return isNoFurtherOut(getTime(variant, field), time, ranges[field] ?? [time, time])
@@ -240,15 +314,4 @@ export class ScenarioLimits {
 /** Whether `value` is within the range, or between the range and `current`. */
 export function isNoFurtherOut(value: Micros, current: Micros, [min, max]: Span): boolean {
   return value >= Math.min(min, current) && value <= Math.max(max, current)
-}
-
-/** Returns the delays of the messages between different nodes in µs, ascending. */
-export function listDelays(sent: readonly SentMessage[]): Micros[] {
-  return sent
-    .flatMap(({ from, to, arrivals }) => (from === to ? [] : arrivals))
-    .sort((a, b) => a - b)
-}
-
-function roundDownToMs(time: Micros): Micros {
-  return Math.floor(time / ms(1)) * ms(1)
 }

@@ -1,5 +1,5 @@
 /**
- * The fault model of guided runs (runs that observe the nodes and aim their faults). Fault
+ * The faults for guided runs (runs that observe the nodes and aim their faults). Fault
  * generators are opaque functions, so their output is sampled: a guided run may inject a fault that
  * a generator was seen to draw, on the same nodes, for a duration within the range that it declares
  * or was seen to use, and within its budget (the limit on nodes down at once, which its `within`
@@ -9,10 +9,9 @@
 
 import { appendTo, getOrCreate } from '../../simulator/data/collections.ts'
 import type { Fault, TimedFault } from '../../simulator/faults/fault.ts'
-import { FaultOrigins } from '../../simulator/faults/fault-origins.ts'
+import type { FaultOrigins } from '../../simulator/faults/fault-origins.ts'
 import type { FaultGenerator, GeneratorContext, Span } from '../../simulator/faults/generator.ts'
 import { faultLabel } from '../../simulator/faults/label.ts'
-import { listUnavoidableFaults } from '../../simulator/faults/program-faults.ts'
 import {
   affectsOnlyMessages,
   faultTraits,
@@ -22,14 +21,7 @@ import {
 import { Random } from '../../simulator/kernel/random.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { listNamedNodes, type PartitionShape } from '../../simulator/network/partition.ts'
-import {
-  createPlanWithout,
-  getFaultContext,
-  type Plan,
-} from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { AllowedDeliveries, type OutageLimit } from './allowed-deliveries.ts'
-import type { OutageLimiter } from './outage-limiter.ts'
 
 /**
  * A fault that a guided run can aim at a node. An `isolation` is a partition into two sides, with
@@ -44,6 +36,13 @@ export type AimedFaultKind =
 export interface FaultTemplate {
   readonly fault: Fault
   readonly limits: FaultLimits
+}
+
+/** Bounds an outage of a node or link. Times are in µs. */
+export interface OutageLimit {
+  readonly durationMax: Micros
+  /** The time without a disturbance that ends an outage. */
+  readonly recoveryTime: Micros
 }
 
 /** What one generator was seen to do with one type of fault. */
@@ -97,33 +96,23 @@ export function listDatabases({ nodes }: Scenario): string[] {
   return Object.values(nodes).flatMap(({ definition }) => definition.database?.version ?? [])
 }
 
-/** The faults that guided runs may inject into one scenario. */
-export class AllowedFaults {
-  private readonly scenario: Scenario
+export class FaultTemplates {
   /** By fault kind, then by the node that the fault is aimed at. */
   private readonly templates = new Map<AimedFaultKind, Map<string, FaultTemplate[]>>()
-  /** The nodes of the system under test, and the time in µs by which all faults must end. */
-  readonly context: GeneratorContext
-  private readonly generators: FaultGenerator[]
-  readonly origins: FaultOrigins
+  private readonly context: GeneratorContext
+  private readonly origins: FaultOrigins
   /** By generator, then by `getLimitsKey`. */
   private readonly limits = new Map<FaultGenerator, Map<string, FaultLimits>>()
   /** Every fault of the sampled schedules. */
   readonly sampled: FaultTemplate[]
-  /** What may happen to individual messages. */
-  readonly deliveries: AllowedDeliveries
+  /** Whether a budget limits how many nodes are cut off. Losing chosen messages could exceed it. */
+  readonly limitsPartitions: boolean
 
-  constructor(scenario: Scenario) {
-    this.scenario = scenario
-    this.context = getFaultContext(scenario)
-    this.generators = scenario.faults.filter((source) => 'generate' in source)
-    this.origins = new FaultOrigins(this.generators, this.context)
-    this.sampled = this.generators.flatMap((generator, index) => this.sample(generator, index))
-    this.deliveries = new AllowedDeliveries(
-      scenario,
-      this.sampled,
-      this.generators.some((generator) => this.limitsPartitions(generator)),
-    )
+  constructor(origins: FaultOrigins) {
+    this.origins = origins
+    this.context = origins.context
+    this.sampled = origins.generators.flatMap((generator, index) => this.sample(generator, index))
+    this.limitsPartitions = origins.generators.some((each) => this.countsPartitions(each))
   }
 
   allows(kind: AimedFaultKind): boolean {
@@ -136,31 +125,8 @@ export class AllowedFaults {
   }
 
   /** Lists the faults of a kind that can be aimed at a node. */
-  listTemplates(kind: AimedFaultKind, node: string): readonly FaultTemplate[] {
+  list(kind: AimedFaultKind, node: string): readonly FaultTemplate[] {
     return this.templates.get(kind)?.get(node) ?? []
-  }
-
-  /**
-   * Returns the seed's plan (the inputs of a run) without the faults that a guided run injects
-   * itself. Node.js programs get a random half of the faults that any healthy machine has, such as
-   * reordered writes.
-   * @param outages If given, the seed's network faults and slowdowns are kept, as far as it allows.
-   */
-  createBasePlan(seed: string, outages?: OutageLimiter): Plan {
-    const omitted = this.generators.filter(
-      ({ kinds }) => outages === undefined && kinds.every(isStandaloneKind),
-    )
-    const plan = createPlanWithout(omitted, this.scenario, seed)
-    const isKept = ({ at, fault }: TimedFault) => {
-      if (this.isExplicit(fault) || !isMovable(fault)) return true
-      if (outages === undefined || stopsNode(fault)) return false
-      const lasts = getDuration(fault)!
-      const limit = this.findOutageLimit(fault)
-      if (limit === undefined || lasts > outages.getDurationMax(fault, at, limit)) return false
-      outages.addFault(fault, at, lasts, limit)
-      return true
-    }
-    return { ...plan, faults: [...this.drawUnavoidableFaults(seed), ...plan.faults.filter(isKept)] }
   }
 
   /** Returns the limit of a generator that may have drawn a fault, and allows its duration. */
@@ -170,24 +136,6 @@ export class AllowedFaults {
       .listGenerators(fault)
       .map((generator) => this.limits.get(generator)!.get(this.getLimitsKey(generator, fault)))
       .find((limits) => limits !== undefined && lasts <= limits.outage.durationMax)?.outage
-  }
-
-  /** Whether the scenario lists this very fault, as opposed to a generator drawing it. */
-  isExplicit(fault: Fault): boolean {
-    // Only listed faults can have a predicate, and a plan holds copies of those.
-    if (fault.type === 'delay' && fault.where !== undefined) return true
-    return this.scenario.faults.some((source) => 'fault' in source && source.fault === fault)
-  }
-
-  private drawUnavoidableFaults(seed: string): TimedFault[] {
-    const programs = listPrograms(this.scenario)
-    if (programs.length === 0 || this.context.until === 0) return []
-    const random = new Random(`${seed}/unavoidable faults`)
-    return programs
-      .filter((id) => this.scenario.nodes[id]!.definition.database === undefined)
-      .flatMap(listUnavoidableFaults)
-      .filter(() => random.chance(1, 2))
-      .map((fault) => ({ at: 0, fault }))
   }
 
   /** Adds the templates of a generator, and returns all faults that it drew. */
@@ -239,7 +187,7 @@ export class AllowedFaults {
   }
 
   /** Whether a generator's budget counts the nodes that partitions cut off. */
-  private limitsPartitions({ within, kinds }: FaultGenerator): boolean {
+  private countsPartitions({ within, kinds }: FaultGenerator): boolean {
     const groups = this.context.nodes.map((node) => [node])
     const fault: Fault = { type: 'partition', cut: { shape: 'groups', groups }, lasts: 1 }
     const cutsLinks = kinds.some((kind) => /^(?:partition|clog)/.test(kind))

@@ -4,7 +4,7 @@
 import { getOrCreate } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
-import type { Micros } from '../../simulator/kernel/time.ts'
+import { type Micros, ms } from '../../simulator/kernel/time.ts'
 import {
   createLatencySampler,
   getLatencyRange,
@@ -15,7 +15,11 @@ import { LinkBehaviour, type LinkOptions } from '../../simulator/network/link-be
 import { Network } from '../../simulator/network/network.ts'
 import { getNodeLocations, type Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
+import type {
+  Pin,
+  PinnedNetwork,
+  SentMessage,
+} from '../../simulator/simulation/transport/pinned-network.ts'
 import { getGuarantee, listLinkRules } from './link-rules.ts'
 
 export type LinkChange = Partial<LinkOptions>
@@ -145,9 +149,9 @@ export class LinkTable {
   /** The network without faults. */
   readonly network: Network
   /** The range of the latency of links that have none of their own, in µs. */
-  readonly defaultLatencyRange: readonly [Micros, Micros]
+  private readonly defaultLatencyRange: readonly [Micros, Micros]
   /** Whether some link has its own latency, or delivers in order at some time. */
-  readonly hasSpecialLinks: boolean
+  private readonly hasSpecialLinks: boolean
   private readonly bound: LatencyBound
   private readonly nodes: readonly string[]
   private readonly degradations: readonly Degradation[]
@@ -214,6 +218,44 @@ export class LinkTable {
     return this.get(route).isFifo || this.listDegradations(route).some(setsFifo)
   }
 
+  /** Whether a pin loses, duplicates or delays its message, and does not only choose its latency. */
+  isDisturbance({ from, to, arrivals }: Pick<Pin, 'from' | 'to' | 'arrivals'>): boolean {
+    return arrivals.length !== 1 || arrivals[0]! > this.get({ from, to }).latencyMax
+  }
+
+  /** Returns a network without randomness, which keeps the scenario's special links. */
+  createNetwork(latency: Micros, pins: readonly Pin[] = []): PinnedNetwork {
+    return { latency, pins, ...(this.hasSpecialLinks && { keepsLinks: true }) }
+  }
+
+  /**
+   * Returns constant latencies to try in µs: round values within the range that the run used. A
+   * slower network could violate properties that hold in the scenario.
+   */
+  listFixedLatencies(sent: readonly SentMessage[]): readonly Micros[] {
+    const delays = listDelays(sent)
+    const [min = 0, max = ms(1)] = [delays[0], delays.at(-1)]
+    const round = [ms(1), ms(5), ms(10), ms(20), ms(50)].filter(
+      (latency) => latency >= roundDownToMs(min) && latency <= max,
+    )
+    const median = delays[delays.length >> 1]!
+    const candidates = round.length > 0 ? round : [roundDownToMs(median) || median]
+    return [...new Set(candidates.map((latency) => this.clampLatency(latency)))]
+  }
+
+  /** Returns the median delay in µs, in whole milliseconds if the scenario allows that. */
+  computeMedianLatency(sent: readonly SentMessage[]): Micros {
+    const delays = listDelays(sent)
+    const median = delays[delays.length >> 1] ?? 0
+    return this.clampLatency(Math.max(1, Math.round(median / ms(1))) * ms(1))
+  }
+
+  /** Returns the nearest latency that the scenario's links can have. */
+  clampLatency(latency: Micros): Micros {
+    const [min, max] = this.defaultLatencyRange
+    return Math.min(max, Math.max(min, latency))
+  }
+
   private listDegradations({ from, to }: Route): Degradation[] {
     return this.degradations.filter(
       ({ fault }) =>
@@ -238,6 +280,17 @@ export class LinkTable {
       isFifo: options.order === 'fifo',
     }
   }
+}
+
+/** Returns the delays of the messages between different nodes in µs, ascending. */
+export function listDelays(sent: readonly SentMessage[]): Micros[] {
+  return sent
+    .flatMap(({ from, to, arrivals }) => (from === to ? [] : arrivals))
+    .sort((a, b) => a - b)
+}
+
+function roundDownToMs(time: Micros): Micros {
+  return Math.floor(time / ms(1)) * ms(1)
 }
 
 function isInEffect({ period }: Degradation, time: Micros): boolean {

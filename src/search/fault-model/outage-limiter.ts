@@ -1,5 +1,5 @@
 /**
- * Keeps the outages of a guided run within the durations that the scenario declares, because a
+ * Keeps the outages of a guided or steered run within the durations that the scenario declares, because a
  * protocol may assume those bounds. A node has an outage while it is crashed or paused, and a link
  * while it is cut or clogged, or its messages are lost or delayed.
  *
@@ -7,11 +7,29 @@
  * runs for a microsecond between two crashes has not come back. Likewise, messages of one type
  * that are disturbed in a row on one link count as one outage, however far apart they are.
  */
+
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import { affectsLinks } from '../../simulator/faults/traits.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { listCutPairs } from '../../simulator/network/partition.ts'
-import type { AllowedDeliveries, OutageLimit } from './allowed-deliveries.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import type { AllowedDeliveries } from './allowed-deliveries.ts'
+import type { OutageLimit } from './fault-templates.ts'
+import { type DeliveryBounds, findExcess, type LinkTraits, type Route } from './link-table.ts'
+
+/** What may happen to one message. */
+export interface Allowance extends DeliveryBounds {
+  readonly link: LinkTraits
+  /** Counts the delays of its copies towards the outages of its link. */
+  use(arrivals: readonly Micros[]): void
+}
+
+/** Whether a message may have these delays, one for each copy. */
+export function allowsArrivals(allowance: Allowance, arrivals: readonly Micros[]): boolean {
+  const isEarly = arrivals.some((delay) => delay < allowance.link.latencyMin)
+  return !isEarly && findExcess(allowance, arrivals) === undefined
+}
 
 /** A message that is being sent. Its endpoints are node indexes. */
 interface Transmission {
@@ -30,15 +48,51 @@ export class OutageLimiter {
   private readonly nodes: readonly string[]
   private readonly deliveries: AllowedDeliveries
   private readonly isEnabled: boolean
+  private readonly healAt: Micros
+  private readonly boundsLosses: boolean
+  private readonly messageClasses = new Map<string, number>()
   /** In time order, by `from · nodeCount + to`. A node's own are those of its link to itself. */
   private readonly outagesByLink: (Outage[] | undefined)[] = []
   /** By message class and link: when the first of the latest consecutive disturbances was. */
   private readonly disturbedSince = new Map<number, Micros>()
 
-  constructor(nodes: readonly string[], deliveries: AllowedDeliveries, isEnabled: boolean) {
-    this.nodes = nodes
+  /** @param boundsLosses Whether a link with `loss` keeps to the generated outages too. */
+  constructor(scenario: Scenario, deliveries: AllowedDeliveries, boundsLosses: boolean) {
+    this.nodes = Object.keys(scenario.nodes)
     this.deliveries = deliveries
-    this.isEnabled = isEnabled
+    this.isEnabled = !scenario.unboundedOutages
+    this.healAt = scenario.healAt ?? Infinity
+    this.boundsLosses = boundsLosses
+  }
+
+  /**
+   * Returns what may happen to a message: what a guided run may do, or what its link does by itself or
+   * while a prescribed fault degrades it. Must be called in the order of sending.
+   */
+  getAllowance(route: Route, type: string, sentAt: Micros): Allowance {
+    const from = this.nodes.indexOf(route.from)
+    const to = this.nodes.indexOf(route.to)
+    const link = this.deliveries.links.getAt(route, sentAt)
+    const { latencyMax } = link
+    const losesFreely = link.isLossy && !this.boundsLosses
+    const limits = this.deliveries.getLimits(from, to)
+    const messageClass = getOrCreate(this.messageClasses, type, () => this.messageClasses.size)
+    const sent = { from, to, messageClass, sentAt }
+    const timeToHeal = this.healAt - sentAt
+    const longest = link.isFifo
+      ? latencyMax
+      : Math.max(latencyMax, Math.min(limits.delayMax, timeToHeal))
+    const canDuplicate = link.duplicates || (timeToHeal > 0 && limits.canDuplicate)
+    return {
+      link,
+      canLose: losesFreely || (timeToHeal > 0 && this.canLose(sent)),
+      delayMax: this.canDelay(sent) ? longest : latencyMax,
+      copyDelayMax: canDuplicate ? longest : -1,
+      use: ([first]) => {
+        if (first === undefined) this.addMessage(sent, losesFreely ? undefined : [])
+        else this.addMessage(sent, first > latencyMax ? [first] : undefined)
+      },
+    }
   }
 
   /** Returns how long a fault that starts at `at` may last, in µs. Negative if it must not start. */

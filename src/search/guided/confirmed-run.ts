@@ -8,8 +8,9 @@ import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
-import { AllowedFaults, hasAimableFaults } from '../fault-model/fault-templates.ts'
 import { restrictPins } from '../fault-model/allowed-pins.ts'
+import { FaultModel } from '../fault-model/fault-model.ts'
+import { hasAimableFaults } from '../fault-model/fault-templates.ts'
 import { listPaths } from '../runs/checked-runs.ts'
 import { hasReachedLimit } from '../runs/run-limits.ts'
 import { formatRunName, formatRunSubject } from '../runs/run-name.ts'
@@ -34,14 +35,14 @@ export interface Variant {
   readonly scenario: Scenario
   /** The scenario with only those of its properties (`holds`) that a guided run may check. */
   readonly checked: Scenario
-  readonly allowedFaults: AllowedFaults
+  readonly faultModel: FaultModel
 }
 
 export function createVariant(scenario: Scenario): Variant {
   const checked = hasEndlessFaults(scenario)
     ? { ...scenario, holds: scenario.holds.filter((property) => !isLiveness(property)) }
     : scenario
-  return { scenario, checked, allowedFaults: new AllowedFaults(scenario) }
+  return { scenario, checked, faultModel: new FaultModel(scenario) }
 }
 
 /** The options of `ConfirmedRun`'s methods. The end time is given to its constructor. */
@@ -94,19 +95,12 @@ export class ConfirmedRun {
 
   private start(options: RunOptions, isRecorded: boolean, errors?: SearchErrors): GuidedRun {
     const { variant, identity, until } = this
-    const { checked, allowedFaults } = variant
-    return new GuidedRun(
-      checked,
-      allowedFaults,
-      identity,
-      { until, ...options },
-      isRecorded,
-      errors,
-    )
+    const { checked, faultModel } = variant
+    return new GuidedRun(checked, faultModel, identity, { until, ...options }, isRecorded, errors)
   }
 
   private runAndReplay(options: RunOptions, errors: SearchErrors): GuidedRunResult {
-    const { scenario, allowedFaults } = this.variant
+    const { scenario, faultModel } = this.variant
     const guided = this.start(options, false, errors)
     const run = guided.execute()
     const result = {
@@ -131,7 +125,7 @@ export class ConfirmedRun {
       simulate(scenario, { plan: until < scenario.until ? { ...plan, until } : plan })
     const replayed = replay(endsAt)
     if (replayed.violations.some(isFinding)) {
-      const allowed = restrictPins(scenario, recorded, allowedFaults.deliveries)
+      const allowed = restrictPins(faultModel, recorded)
       const confirmed = allowed === recorded ? replayed : replay(latestEnd, allowed)
       return confirmed.violations.some(isFinding) ? { ...result, failingRun: confirmed } : result
     }

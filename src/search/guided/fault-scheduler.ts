@@ -53,7 +53,7 @@ export class FaultScheduler {
     this.context = context
     this.allowsRecovery = allowsRecovery
     const { faults, conditions } = context.simulation.plan
-    this.generated = faults.filter(({ fault }) => !context.allowedFaults.isExplicit(fault))
+    this.generated = faults.filter((timed) => !context.faultModel.isScripted(timed))
     this.slowdowns = faults.filter(({ fault }) => slowsNode(fault))
     this.ownsNetwork =
       conditions.length === 0 &&
@@ -136,7 +136,7 @@ export class FaultScheduler {
     if (!limits.isRare || this.rareCrashes.has(fault.node)) return true
     const permanent = { at: 0, fault: { type: fault.type, node: fault.node } }
     const all = [...this.rareCrashes.values(), permanent]
-    const admitted = limits.generator.within?.(all, this.context.allowedFaults.context)
+    const admitted = limits.generator.within?.(all, this.context.faultModel.context)
     if ((admitted?.length ?? 1) < all.length) {
       if (this.allowsRecovery) return false
       this.mayPreventRecovery = true
@@ -163,7 +163,7 @@ export class FaultScheduler {
   }
 
   private isWithinBudget(candidate: ScheduledFault): boolean {
-    const { allowedFaults } = this.context
+    const { faultModel } = this.context
     const { generator } = candidate.limits
     this.removeEndedFaults()
     const ofGenerator = this.active.filter(({ limits }) => limits.generator === generator)
@@ -176,14 +176,13 @@ export class FaultScheduler {
     const drawn = getOrCreate(this.generatedBy, generator, () =>
       this.generated.filter(
         ({ fault }) =>
-          fault.type === 'restart' ||
-          allowedFaults.origins.listGenerators(fault).includes(generator),
+          fault.type === 'restart' || faultModel.origins.listGenerators(fault).includes(generator),
       ),
     )
     const ended = this.endedOutages.filter(({ limits }) => limits.generator === generator)
     const others = [...drawn, ...[...ended, ...ofGenerator].map(toTimedFault)]
     const countAdmitted = (faults: readonly TimedFault[]) =>
-      faults.length === 0 ? 0 : generator.within!(sortByTime(faults), allowedFaults.context).length
+      faults.length === 0 ? 0 : generator.within!(sortByTime(faults), faultModel.context).length
     const admitted = countAdmitted([...others, toTimedFault(candidate)])
     return admitted > others.length || admitted > countAdmitted(others)
   }

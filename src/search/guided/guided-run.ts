@@ -6,7 +6,7 @@
  * expire together. An aimed run has none of these, and hits one kind of step of a composed system.
  *
  * Invariants: every decision comes from one random stream, so the run depends only on its seed; no
- * tactic exceeds `AllowedFaults`; faults end and late messages arrive by the time at which the
+ * tactic exceeds `FaultModel`; faults end and late messages arrive by the time at which the
  * scenario ends all faults (`healAt`), after which the run continues undisturbed; and `toPlan`
  * lists every decision, so it replays without this class.
  */
@@ -33,9 +33,10 @@ import {
   createChangeDetector,
   listKindsUnderTest,
 } from '../coverage/change-detector.ts'
-import { type AllowedFaults, hasMovableFaults } from '../fault-model/fault-templates.ts'
-import { OutageLimiter } from '../fault-model/outage-limiter.ts'
+import type { FaultModel } from '../fault-model/fault-model.ts'
+import { hasMovableFaults } from '../fault-model/fault-templates.ts'
 import { AlignedTimers } from './aligned-timers.ts'
+import { createGuidedBasePlan } from './base-plan.ts'
 import { ChangedArrivals } from './changed-arrivals.ts'
 import { FaultScheduler } from './fault-scheduler.ts'
 import { StepAimer } from './glue/step-aimer.ts'
@@ -102,7 +103,7 @@ export class GuidedRun {
   /** @param isRecorded Whether `toPlan` will be called. */
   constructor(
     scenario: Scenario,
-    allowedFaults: AllowedFaults,
+    faultModel: FaultModel,
     { seed, kind, horizon = Infinity, base }: GuidedRunIdentity,
     options: GuidedRunOptions,
     isRecorded: boolean,
@@ -111,19 +112,24 @@ export class GuidedRun {
     const random = new Random(`${seed}/adversary`)
     // The time at which the tactics stop; 0 if the scenario has no faults that they could use.
     const end = hasMovableFaults(scenario)
-      ? Math.min(allowedFaults.context.until, options.until ?? scenario.until)
+      ? Math.min(faultModel.context.until, options.until ?? scenario.until)
       : 0
+    // This samples the generators, whose errors are the user's and must not count among `errors`.
+    const outages = faultModel.createOutageLimiter()
     const strategy = withStableShapes(
-      errors.record(drawStrategy)(kind, random, allowedFaults, Math.min(end, horizon)),
+      errors.record(drawStrategy)(kind, random, faultModel, Math.min(end, horizon)),
     )
     const nodes = Object.keys(scenario.nodes)
-    const outages = new OutageLimiter(nodes, allowedFaults.deliveries, !scenario.unboundedOutages)
     this.strategy = strategy
     this.timers = new AlignedTimers(random, end, isRecorded)
     const simulation = new Simulation(scenario, {
       plan:
         base ??
-        allowedFaults.createBasePlan(seed, strategy.keepsBackgroundFaults ? outages : undefined),
+        createGuidedBasePlan(
+          faultModel,
+          seed,
+          strategy.keepsBackgroundFaults ? outages : undefined,
+        ),
       // The policy that decides how each message is delivered.
       fates: {
         next: errors.record((base?.network ? this.onFixedSend : this.onSend).bind(this)),
@@ -141,12 +147,12 @@ export class GuidedRun {
     })
     const context = {
       simulation,
-      allowedFaults,
+      faultModel,
       outages,
       random,
       nodes,
       isServer: nodes.map((id) => !scenario.nodes[id]!.definition.client),
-      fixedTarget: end === 0 ? -1 : nodes.indexOf(random.pick(allowedFaults.context.nodes)),
+      fixedTarget: end === 0 ? -1 : nodes.indexOf(random.pick(faultModel.context.nodes)),
       crashesOneNode: strategy.crashesOneNode,
       end,
     }
@@ -179,7 +185,7 @@ export class GuidedRun {
       // The turns are planned for one variant of a swarm, and this one may allow other faults.
       const strategies = (phase.nemeses ?? []).filter(
         ({ kinds }) =>
-          kinds.length > 0 && kinds.every((kind) => context.allowedFaults.allows(kind)),
+          kinds.length > 0 && kinds.every((kind) => context.faultModel.templates.allows(kind)),
       )
       this.nemeses = mapPacked(strategies, (nemesis) => new Nemesis(context, nemesis, scheduler))
       const isUsed = (signal: Signal) =>

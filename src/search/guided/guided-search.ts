@@ -76,11 +76,11 @@ export class GuidedSearch {
 
   /** Profiles one variant for all, since a swarm may have as many variants as runs. */
   private planRotation(): Rotation {
-    const { scenario, allowedFaults } = this.getVariant(profileSeed)
+    const { scenario, faultModel } = this.getVariant(profileSeed)
     if (!hasMovableFaults(scenario)) return { turns: ['mixed'] }
-    const until = Math.min(this.until ?? scenario.until, allowedFaults.context.until)
-    const traffic = profileTraffic(scenario, allowedFaults, { until })
-    return { turns: listTurns(allowedFaults, traffic, isSuite(scenario)), horizon: traffic.horizon }
+    const until = Math.min(this.until ?? scenario.until, faultModel.context.until)
+    const traffic = profileTraffic(scenario, faultModel, { until })
+    return { turns: listTurns(faultModel, traffic, isSuite(scenario)), horizon: traffic.horizon }
   }
 
   private getVariant(seed: string): Variant {

@@ -158,8 +158,8 @@ export class HeldMessages {
    * as it may instead, and only a copy of it can be released earlier.
    */
   private hold(sent: OutgoingMessage): DeliveryDecision | null {
-    const { allowedFaults, outages, random, end } = this.context
-    const { loss, delayMax, behaviour } = allowedFaults.deliveries.getLimits(sent.from, sent.to)
+    const { faultModel, outages, random, end } = this.context
+    const { loss, delayMax, behaviour } = faultModel.deliveries.getLimits(sent.from, sent.to)
     if (loss !== null) return outages.canLose(sent) ? lost : null
     const delay = Math.min(delayMax, end - sent.sentAt)
     const isLate = delay > behaviour.latency(random.word())
@@ -185,7 +185,7 @@ export class HeldMessages {
   private releaseFrom(queue: RetainedMessage[]): void {
     const {
       random,
-      allowedFaults: { deliveries },
+      faultModel: { deliveries },
     } = this.context
     const { prefersRecent, repeats } = this.strategy
     let index = queue.findLastIndex((message) => this.isReleasable(message))

@@ -62,8 +62,8 @@ export class LateDeliveries {
    * @param isWithheld Whether it is not delivered on time.
    */
   retain(sent: OutgoingMessage, isWithheld: boolean): RetainedMessage | null {
-    const { allowedFaults, end } = this.context
-    const { delay, canDuplicate, delayMax } = allowedFaults.deliveries.getLimits(sent.from, sent.to)
+    const { faultModel, end } = this.context
+    const { delay, canDuplicate, delayMax } = faultModel.deliveries.getLimits(sent.from, sent.to)
     if (isWithheld ? delay === null : !canDuplicate) return null
     const expiresAt = Math.min(sent.sentAt + delayMax, end, this.findNextCut(sent) - 1)
     this.lastSent = { sent, expiresAt, wasDelivered: !isWithheld, missedCallFault: false }
@@ -72,10 +72,10 @@ export class LateDeliveries {
 
   /** Delivers a message after `delay` µs, if the link allows that. Returns whether it does. */
   deliver(message: RetainedMessage, delay: Micros, quota: Quota): boolean {
-    const { simulation, allowedFaults, random, isServer } = this.context
+    const { simulation, faultModel, random, isServer } = this.context
     if (simulation.components.transmission.faultsStoppedAt !== null) return false
     const { sent, expiresAt, wasDelivered } = message
-    const { canDuplicate, behaviour } = allowedFaults.deliveries.getLimits(sent.from, sent.to)
+    const { canDuplicate, behaviour } = faultModel.deliveries.getLimits(sent.from, sent.to)
     const arrival = simulation.findIdleTime(
       Math.max(simulation.now + delay, sent.sentAt + behaviour.latency(random.word())),
     )

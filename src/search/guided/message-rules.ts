@@ -50,12 +50,12 @@ export class MessageRules {
 
   /** Returns `null` to leave the message to the network. */
   decide(sent: OutgoingMessage): DeliveryDecision | null {
-    const { allowedFaults, outages, random, isServer, end } = this.context
+    const { faultModel, outages, random, isServer, end } = this.context
     const { from, to, sentAt } = sent
     if (!this.strategy.includesClients && !(isServer[from] && isServer[to])) return null
     const action = this.selectAction(sent)
     if (action === null) return null
-    const limits = allowedFaults.deliveries.getLimits(from, to)
+    const limits = faultModel.deliveries.getLimits(from, to)
     if (action === 'lose') return outages.canLose(sent) ? lost : null
     if (!(action === 'duplicate' ? limits.canDuplicate : outages.canDelay(sent))) return null
     // A normal latency of the link, drawn from a random 32-bit word.
@@ -70,10 +70,10 @@ export class MessageRules {
   }
 
   private drawDelay(): Micros {
-    const { allowedFaults, random } = this.context
+    const { faultModel, random } = this.context
     return random.chance(1, 2)
       ? random.int(0, this.strategy.delayMax)
-      : drawDuration(random, allowedFaults.deliveries.typicalLatency, this.strategy.delayMax)
+      : drawDuration(random, faultModel.deliveries.typicalLatency, this.strategy.delayMax)
   }
 
   private selectAction(sent: OutgoingMessage): MessageAction | null {

@@ -101,12 +101,12 @@ export class Nemesis {
 
   /** Decides the delivery of a message whose sender is about to be hit; `null` for any other. */
   decide(sent: OutgoingMessage): DeliveryDecision | null {
-    const { allowedFaults, outages, random, end } = this.context
+    const { faultModel, outages, random, end } = this.context
     const { lastMessages, lateBy } = this.strategy
     const { from, to, sentAt } = sent
     const { node, at, until } = this.interrupted
     if (at !== sentAt || node !== from) return null
-    const { delayMax, behaviour } = allowedFaults.deliveries.getLimits(from, to)
+    const { delayMax, behaviour } = faultModel.deliveries.getLimits(from, to)
     const delivery = random.pick(lastMessages)
     if (delivery === 'lost' && outages.canLose(sent)) return lost
     if (delivery !== 'late' || !outages.canDelay(sent)) return null
@@ -159,7 +159,7 @@ export class Nemesis {
   }
 
   private injectFault(actor: number, now: Micros, lossyPartition: LossyPartition | null): boolean {
-    const { simulation, allowedFaults, random, nodes } = this.context
+    const { simulation, faultModel, random, nodes } = this.context
     const { kinds, targets, durations, cooldown, isRolling } = this.strategy
     const kind = random.pick(kinds)
     const target = this.selectTarget(kind, actor)
@@ -168,7 +168,7 @@ export class Nemesis {
       return false
     this.lastFaultAt = now
     this.sendCounts.fill(0)
-    const template = random.pick(allowedFaults.listTemplates(kind, nodes[target]!))
+    const template = random.pick(faultModel.templates.list(kind, nodes[target]!))
     let at = now + this.drawDelay(actor, now)
     let lasts: Micros
     if (lossyPartition !== null && template.fault.type === 'partition') {
@@ -191,7 +191,7 @@ export class Nemesis {
       this.previous = { target, fault }
       at = fault.at
       lasts = fault.lasts
-      this.followUp.until = at + lasts + 2 * allowedFaults.deliveries.typicalLatency
+      this.followUp.until = at + lasts + 2 * faultModel.deliveries.typicalLatency
     }
     if (target === actor) this.interrupted = { node: actor, at: now, until: at + lasts }
     this.quota.use()
@@ -211,18 +211,18 @@ export class Nemesis {
   }
 
   private selectTarget(kind: AimedFaultKind, actor: number): number {
-    const { allowedFaults, random, nodes, fixedTarget, crashesOneNode } = this.context
+    const { faultModel, random, nodes, fixedTarget, crashesOneNode } = this.context
     if (kind === 'wipe') {
       // Only one node ever loses its disk, so that replicated data survives.
-      const candidates = allowedFaults.listTargets(kind)
+      const candidates = faultModel.templates.listTargets(kind)
       if (candidates.includes(nodes[fixedTarget]!)) return fixedTarget
       return nodes.indexOf(candidates[fixedTarget % candidates.length]!)
     }
     const preferred =
       kind === 'crash' && crashesOneNode ? fixedTarget : this.findPreferredTarget(actor)
-    return preferred !== null && allowedFaults.listTemplates(kind, nodes[preferred]!).length > 0
+    return preferred !== null && faultModel.templates.list(kind, nodes[preferred]!).length > 0
       ? preferred
-      : nodes.indexOf(random.pick(allowedFaults.listTargets(kind)))
+      : nodes.indexOf(random.pick(faultModel.templates.listTargets(kind)))
   }
 
   private findPreferredTarget(actor: number): number | null {

@@ -84,7 +84,7 @@ export class RoundPartitions {
   }
 
   private canJoin({ startedAt, senders }: Round, { from, sentAt }: OutgoingMessage): boolean {
-    const { typicalLatency } = this.context.allowedFaults.deliveries
+    const { typicalLatency } = this.context.faultModel.deliveries
     return sentAt - startedAt < roundLatencies * typicalLatency && !senders.includes(from)
   }
 

@@ -3,13 +3,13 @@ import type { Random } from '../../simulator/kernel/random.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { Simulation } from '../../simulator/simulation/simulation.ts'
 import type { IndexedMessage } from '../../simulator/simulation/transport/pinned-network.ts'
-import type { AllowedFaults } from '../fault-model/fault-templates.ts'
+import type { FaultModel } from '../fault-model/fault-model.ts'
 import type { OutageLimiter } from '../fault-model/outage-limiter.ts'
 
 /** What the components of a guided run (one that observes the nodes and aims faults) share. */
 export interface RunContext {
   readonly simulation: Simulation
-  readonly allowedFaults: AllowedFaults
+  readonly faultModel: FaultModel
   readonly outages: OutageLimiter
   readonly random: Random
   /** The ids of all nodes, by node index. */

@@ -165,10 +165,10 @@ export class StaleMessages {
 
   /** Delivers the message that this one overtakes, when this one has probably arrived. */
   private deliverOvertaken({ to, messageClass, sentAt }: OutgoingMessage): void {
-    const { allowedFaults, nodes } = this.context
+    const { faultModel, nodes } = this.context
     const previous = this.latest[messageClass * nodes.length + to]
     if (previous && this.burstQuota.isAvailable(sentAt))
-      this.late.deliver(previous, 2 * allowedFaults.deliveries.typicalLatency, this.burstQuota)
+      this.late.deliver(previous, 2 * faultModel.deliveries.typicalLatency, this.burstQuota)
   }
 
   /** Delivers several archived messages that were sent to the node, or by it. */
@@ -191,7 +191,7 @@ export class StaleMessages {
 
   /** May answer a message with earlier replies to its class. Returns whether it did. */
   private deliverStaleReplies(sent: OutgoingMessage): boolean {
-    const { allowedFaults, random, end } = this.context
+    const { faultModel, random, end } = this.context
     const { answersClassOneIn, answersRequestOneIn } = this.strategy
     const { from, to, messageClass, sentAt } = sent
     this.learnReplyClass(sent)
@@ -205,7 +205,7 @@ export class StaleMessages {
       this.lastRequest = { sent, isAnswered }
     }
     if (!this.lastRequest!.isAnswered) return false
-    const { typicalLatency } = allowedFaults.deliveries
+    const { typicalLatency } = faultModel.deliveries
     const candidates = this.archive
       .list(replyClass, to, from)
       .filter(({ expiresAt }) => expiresAt > sentAt)

@@ -9,7 +9,8 @@ import {
 import type { CallFaultModel } from '../../simulator/simulation/calls/service-model.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Call, isLocal } from '../../simulator/trace/calls/call.ts'
-import { type AimedFaultKind, AllowedFaults } from '../fault-model/fault-templates.ts'
+import { FaultModel } from '../fault-model/fault-model.ts'
+import type { AimedFaultKind } from '../fault-model/fault-templates.ts'
 import { LinkTable } from '../fault-model/link-table.ts'
 
 /** The nearest fault of `chaos()` to each kind that affects a node. */
@@ -20,20 +21,20 @@ const nodeFaultKinds: Partial<Record<FailureMode['kind'], AimedFaultKind>> = {
   partition: 'isolation',
 }
 
-/** Allows at calls only what `chaos()` could draw: its kinds, on its nodes, for its durations. */
-export class ChaosModel implements CallFaultModel {
+/** Turns each failure mode of a call into the nearest action that the fault model of `chaos()` allows. */
+export class ChaosActions implements CallFaultModel {
   readonly gap: Micros
-  private readonly allowed: AllowedFaults
-  /** Unlike that of `allowed`, it knows the prescribed faults. */
+  private readonly faultModel: FaultModel
+  /** Unlike that of `faultModel`, it knows the prescribed faults. */
   private readonly links: LinkTable
   /** When all faults must have ended, in µs. */
   private readonly end: Micros
   private readonly fileWriters = new Set<string>()
 
   constructor(scenario: Scenario, generator: FaultGenerator) {
-    this.allowed = new AllowedFaults({ ...scenario, faults: [generator] })
+    this.faultModel = new FaultModel({ ...scenario, faults: [generator] })
     this.links = new LinkTable(scenario, 'likely')
-    this.gap = this.allowed.sampled[0]?.limits.outage.recoveryTime ?? 0
+    this.gap = this.faultModel.templates.sampled[0]?.limits.outage.recoveryTime ?? 0
     // Without `healAt`, the second half of the run is left for recovery.
     this.end = scenario.healAt ?? Math.floor(scenario.until / 2)
   }
@@ -54,7 +55,7 @@ export class ChaosModel implements CallFaultModel {
       return null
     if (kind === 'drop' || kind === 'delay') return this.createMessageAction(call, mode, timeLeft)
     const aimed = nodeFaultKinds[kind]
-    const [template] = aimed ? this.allowed.listTemplates(aimed, call[target]) : []
+    const [template] = aimed ? this.faultModel.templates.list(aimed, call[target]) : []
     if (template === undefined) return null
     const [shortest, longest] = template.limits.durations
     const lasts = Math.min(Math.max(duration, shortest), longest, timeLeft)
@@ -68,7 +69,10 @@ export class ChaosModel implements CallFaultModel {
   ): CallAction | null {
     const [from, to] = phase === 'request' ? [call.from, call.to] : [call.to, call.from]
     const changes = this.links.listChangesAt({ from, to }, call[phase]!.at)
-    const { loss, delay, delayMax } = this.allowed.deliveries.getLimitsUnder({ from, to }, changes)
+    const { loss, delay, delayMax } = this.faultModel.deliveries.getLimitsUnder(
+      { from, to },
+      changes,
+    )
     // On a connection, loss only delays a message until it is retransmitted.
     const isOnConnection = call.connection !== ''
     if (kind === 'drop') return loss === null || isOnConnection ? null : { type: 'drop' }

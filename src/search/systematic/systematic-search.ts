@@ -18,7 +18,6 @@ import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import type { Call } from '../../simulator/trace/calls/call.ts'
-import { ChaosModel } from './chaos-actions.ts'
 import {
   addCallFaults,
   createBasePlan,
@@ -36,6 +35,7 @@ import {
   describeMissingTraffic,
   describeUntestedCalls,
 } from './call-diagnostics.ts'
+import { ChaosActions } from './chaos-actions.ts'
 import { failureModes } from './failure-modes.ts'
 import { TrialBudget } from './trial-budget.ts'
 import { getTrialTier, type Trial, TrialPlanner } from './trial-planner.ts'
@@ -124,7 +124,7 @@ export class SystematicSearch {
       ...scenario.faults
         .filter(isServiceFaults)
         .map(({ service }) => new ServiceModel(scenario, service)),
-      ...listChaosOnRealCode(scenario).map((generator) => new ChaosModel(scenario, generator)),
+      ...listChaosOnRealCode(scenario).map((generator) => new ChaosActions(scenario, generator)),
     ])
   }
 

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { drawCut } from '../../../src/failures/cuts/cut.ts'
 import { recordDecisions } from '../../../src/failures/cuts/recorded-decisions.ts'
 import { SplicedRun } from '../../../src/failures/cuts/spliced-run.ts'
-import { SteeringLimits } from '../../../src/failures/steps/steering-limits.ts'
+import { FaultModel } from '../../../src/search/fault-model/fault-model.ts'
 import { Random } from '../../../src/simulator/kernel/random.ts'
 import { createRequests, fixedPlan, pinLosses } from '../steps/scenarios.ts'
 import { createTicks } from './scenarios.ts'
@@ -21,7 +21,7 @@ const listLost = ({ sent }) => sent.filter(({ arrivals }) => arrivals.length ===
 /** Returns the run of the plan that a cut yields. */
 function splice(world, plan, cut = middle, mayAddLosses = true) {
   const source = recordDecisions(world, plan)
-  const spliced = new SplicedRun(new SteeringLimits(world), source, cut, {
+  const spliced = new SplicedRun(new FaultModel(world), source, cut, {
     seed: '9',
     mayAddLosses,
   })

@@ -3,7 +3,7 @@ import { type Sim, simulated } from 'lightcone/inline'
 import { expect, it } from 'vitest'
 import { listNeighbours } from '../../../src/failures/regression/neighbours.ts'
 import { readCorpus } from '../../../src/platform/corpus/corpus.ts'
-import { ScenarioLimits } from '../../../src/search/fault-model/fault-model.ts'
+import { FaultModel } from '../../../src/search/fault-model/fault-model.ts'
 import { findScenario } from '../../../src/simulator/simulation/simulation.ts'
 import { createCorpus } from '../../front-ends/testing/temporary-corpus.ts'
 import { runOnce } from '../../real-code/inline/run-once.ts'
@@ -53,7 +53,7 @@ it.each([
     const [run] = await runOnce(pay([5], true), { faults: [serviceFaults({ kinds: [kind] })] })
     const scenario = findScenario(run)!
     const plan = { ...run.plan, faults: [{ at: 1, fault: crash('ledger', { lasts: ms(1) }) }] }
-    const neighbours = listNeighbours(scenario, new ScenarioLimits(scenario), plan)
+    const neighbours = listNeighbours(scenario, new FaultModel(scenario), plan)
     expect(neighbours.map(({ faults }) => faults[0].fault.losesUnsynced)).toEqual(losses)
   },
 )

@@ -22,7 +22,7 @@ import { checkSavedSteps } from '../../../src/failures/steps/saved-steps.ts'
 import { sliceSteps } from '../../../src/failures/steps/slice.ts'
 import { SliceRun } from '../../../src/failures/steps/slice-run.ts'
 import { SteeredRun } from '../../../src/failures/steps/steered-run.ts'
-import { SteeringLimits } from '../../../src/failures/steps/steering-limits.ts'
+import { FaultModel } from '../../../src/search/fault-model/fault-model.ts'
 import { fixedPlan } from './scenarios.ts'
 
 const client = defineNode('client', {
@@ -108,7 +108,7 @@ it('steering waits for a queued job of a slow node', () => {
   const { steps, ...list } = recordSteps(world, { ...fixedPlan, faults })
   const fewer = steps.filter((step) => step.kind !== 'work' || step === steps.at(-1))
   const steered = new SteeredRun(
-    new SteeringLimits(world),
+    new FaultModel(world),
     { ...list, steps: fewer },
     { timing: 'earliest', eventsMax: 100 },
   )

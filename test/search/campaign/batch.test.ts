@@ -19,7 +19,6 @@ import {
 import { expect, it } from 'vitest'
 import { findUnexpectedViolation } from '../../../src/front-ends/testing/property-under-test.ts'
 import {
-  allowedFaults,
   type Batch,
   batchFromRun,
   emptyBatch,
@@ -27,6 +26,7 @@ import {
 } from '../../../src/search/campaign/batch.ts'
 import { evaluateBatch } from '../../../src/search/campaign/batch-verdict.ts'
 import { Campaign } from '../../../src/search/campaign/campaign.ts'
+import { listFaultKinds } from '../../../src/search/fault-model/possible-faults.ts'
 
 const dice = defineNode<{ eyes: number }, { type: 'roll' }, Record<never, never>, 'roll'>('dice', {
   initial: () => ({ eyes: 1 }),
@@ -119,7 +119,7 @@ it.each([
       faults: [chaos(nodes === undefined ? {} : { nodes })],
       until: seconds(1),
     })
-    expect(allowedFaults(testScenario).sort()).toEqual(
+    expect(listFaultKinds(testScenario).sort()).toEqual(
       [...between, 'crash', 'degrade', 'pause', 'slow'].sort(),
     )
   },

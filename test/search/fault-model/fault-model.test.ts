@@ -1,7 +1,7 @@
 import { chaos, clog, cluster, partition, pause, seconds, slow } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { shrink } from '../../../src/failures/shrink/shrink.ts'
-import { ScenarioLimits } from '../../../src/search/fault-model/fault-model.ts'
+import { FaultModel } from '../../../src/search/fault-model/fault-model.ts'
 import { at, crash } from '../../../src/simulator/faults/fault.ts'
 import { crashes } from '../../../src/simulator/faults/generators/crashes.ts'
 import type { Random } from '../../../src/simulator/kernel/random.ts'
@@ -62,11 +62,11 @@ describe('a shrunk plan', () => {
 
   it('does not move a crash to where too many nodes would be down', () => {
     const faults = [crashes({ every: ms(60), downFor: [ms(1), ms(50)], atMost: 1 })]
-    const limits = new ScenarioLimits(scenario({ ...pair, faults }))
+    const faultModel = new FaultModel(scenario({ ...pair, faults }))
     const [first, second] = ['a', 'b'].map((node) => crash(node, { lasts: ms(20) }))
     const schedule = [at(0, first!), at(ms(47), second!)]
-    expect(limits.allowsFault(schedule, 1, at(ms(30), second!))).toBe(true)
-    expect(limits.allowsFault(schedule, 1, at(ms(10), second!))).toBe(false)
+    expect(faultModel.allowsFaultChange(schedule, 1, at(ms(30), second!))).toBe(true)
+    expect(faultModel.allowsFaultChange(schedule, 1, at(ms(10), second!))).toBe(false)
   })
 
   it.each([
@@ -81,9 +81,9 @@ describe('a shrunk plan', () => {
   })
 
   it('does not round a delay to less than the network allows', () => {
-    const limits = new ScenarioLimits(scenario({ ...pair, network: { latency: uniform(20, 90) } }))
+    const faultModel = new FaultModel(scenario({ ...pair, network: { latency: uniform(20, 90) } }))
     const pin = { from: 'a', to: 'b', nth: 1, arrivals: [33] }
-    const allows = (delay: number) => limits.allowsPin(pin, { ...pin, arrivals: [delay] })
+    const allows = (delay: number) => faultModel.allowsPinChange(pin, { ...pin, arrivals: [delay] })
     expect([0, 20, 90, 100].map(allows)).toEqual([false, true, true, false])
   })
 
@@ -111,7 +111,7 @@ describe('a shrunk plan', () => {
     const inOrder = always('in order', peer, (peers) => peers.every(({ got }) => got[0] !== 2))
     const world = scenario({ ...pair, network: { order: 'fifo' }, holds: [inOrder] })
     const pins = [{ from: 'a', to: 'b', nth: 1, arrivals: [ms(4)] }]
-    const network = new ScenarioLimits(world).createNetwork(ms(1), pins)
+    const network = new FaultModel(world).links.createNetwork(ms(1), pins)
     const run = (keepsLinks: boolean) =>
       simulate(world, { plan: { ...planOf(world, 1), network: { ...network, keepsLinks } } })
     expect([run(network.keepsLinks!).verdict, run(false).verdict]).toEqual(['passed', 'violated'])
@@ -140,11 +140,11 @@ describe('with generators for overlapping groups, a crash', () => {
     crashes({ every: ms(60), downFor: [ms(2), ms(5)], nodes: [...group] }),
   )
   const nodes = Object.fromEntries([...'abcde'].map((id) => [id, peer()]))
-  const limits = new ScenarioLimits(scenario({ ...pair, nodes, faults }))
+  const faultModel = new FaultModel(scenario({ ...pair, nodes, faults }))
   const crashAt = (time: number, node: string) => at(ms(time), crash(node, { lasts: ms(5) }))
   const others = [crashAt(0, 'b'), crashAt(10, 'c'), crashAt(20, 'd')]
   const mayMove = (from: number, to: number) =>
-    limits.allowsFault([crashAt(from, 'a'), ...others], 0, crashAt(to, 'a'))
+    faultModel.allowsFaultChange([crashAt(from, 'a'), ...others], 0, crashAt(to, 'a'))
 
   it('moves only to where it strains no budget', () => {
     expect([0, 10, 20].map((time) => mayMove(30, time))).toEqual([false, false, true])
@@ -158,7 +158,7 @@ describe('with generators for overlapping groups, a crash', () => {
 describe('with a generator for each group', () => {
   const idle = defineNode('idle', { initial: () => ({}) })
 
-  const limits = new ScenarioLimits(
+  const faultModel = new FaultModel(
     scenario({
       title: 'Two groups with their own durations',
       nodes: { ...cluster(3, idle(), 'a'), ...cluster(3, idle(), 'b') },
@@ -178,7 +178,7 @@ describe('with a generator for each group', () => {
     ['clog', (group, options) => clog([`${group}1`], [`${group}2`], options)],
   ])('a %s shrinks within the range of the generator for its nodes', (_name, createFault) => {
     const allows = (group, lasts) =>
-      limits.allowsFault(
+      faultModel.allowsFaultChange(
         [at(0, createFault(group, { lasts: ms(50) }))],
         0,
         at(0, createFault(group, { lasts })),

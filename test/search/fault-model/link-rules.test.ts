@@ -4,11 +4,11 @@ import { RegressionSearch } from '../../../src/failures/regression/regression-se
 import { createSavedSteps, StepReplay } from '../../../src/failures/regression/step-replay.ts'
 import { shrink } from '../../../src/failures/shrink/shrink.ts'
 import { at, constant, degrade, ms, percent, simulate } from '../../../src/lightcone.ts'
-import { AllowedFaults } from '../../../src/search/fault-model/fault-templates.ts'
 import { restrictPins } from '../../../src/search/fault-model/allowed-pins.ts'
-import { ChaosModel } from '../../../src/search/systematic/chaos-actions.ts'
+import { FaultModel } from '../../../src/search/fault-model/fault-model.ts'
 import { breaksLinkRules, keepLinkRules } from '../../../src/search/fault-model/pin-correction.ts'
 import { GuidedSearch } from '../../../src/search/guided/guided-search.ts'
+import { ChaosActions } from '../../../src/search/systematic/chaos-actions.ts'
 import { defaultLink } from '../../../src/simulator/network/link.ts'
 import { createScenario, isOrdered, property, rows, ways } from './links.ts'
 
@@ -50,7 +50,7 @@ describe.for(cells)('%s, set by %s,', ([name, way]) => {
 
   test('holds near a saved failure', { tags: 'slow' }, () => {
     const subject = createScenario(name, way)
-    const { deliveries } = new AllowedFaults(subject)
+    const { deliveries } = new FaultModel(subject)
     const search = new GuidedSearch(subject)
     const plans = runNumbers
       .map((number) => restrictPins(subject, search.recordPlan(number, {}), deliveries))
@@ -110,7 +110,7 @@ describe.for(Object.keys(ways))('set by %s,', (way) => {
     const subject = createScenario(name, way, { faults: rows.order.faults })
     const call = { from: 'sender', to: 'receiver', connection: '', request: { at: ms(10) } }
     const mode = { kind: 'delay', phase: 'request', duration: ms(100) }
-    const action = new ChaosModel(subject, subject.faults.at(-1)).createAction(call, mode)
+    const action = new ChaosActions(subject, subject.faults.at(-1)).createAction(call, mode)
     expect(action?.type ?? null).toBe(expected)
   })
 })

@@ -21,8 +21,9 @@ import {
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { hasGuidedRuns } from '../../../src/search/campaign/guided-run-budget.ts'
-import { AllowedFaults } from '../../../src/search/fault-model/fault-templates.ts'
+import { FaultModel } from '../../../src/search/fault-model/fault-model.ts'
 import { OutageLimiter } from '../../../src/search/fault-model/outage-limiter.ts'
+import { createGuidedBasePlan } from '../../../src/search/guided/base-plan.ts'
 import { FaultScheduler } from '../../../src/search/guided/fault-scheduler.ts'
 import { GuidedSearch } from '../../../src/search/guided/guided-search.ts'
 import { Random } from '../../../src/simulator/kernel/random.ts'
@@ -110,21 +111,18 @@ describe('guided runs', () => {
 
 function createScheduler(faults) {
   const subject = createScenario(faults)
-  const allowedFaults = new AllowedFaults(subject)
+  const faultModel = new FaultModel(subject)
   const context = {
-    simulation: new Simulation(subject, { plan: allowedFaults.createBasePlan('game 1') }),
-    allowedFaults,
-    outages: new OutageLimiter(Object.keys(subject.nodes), allowedFaults.deliveries, false),
+    simulation: new Simulation(subject, { plan: createGuidedBasePlan(faultModel, 'game 1') }),
+    faultModel,
+    outages: new OutageLimiter(Object.keys(subject.nodes), faultModel.deliveries, false),
     random: new Random('game 1'),
     end: subject.until,
   }
   const scheduler = new FaultScheduler(context, false)
   /** Injects a fault of 100 ms, from the first generator or, with `index` -1, the last. */
   const inject = (kind, node, start, index = 0) =>
-    scheduler.inject(allowedFaults.listTemplates(kind, node).at(index), ms(start), [
-      ms(100),
-      ms(100),
-    ])
+    scheduler.inject(faultModel.templates.list(kind, node).at(index), ms(start), [ms(100), ms(100)])
   return { scheduler, inject, simulation: context.simulation }
 }
 
@@ -195,7 +193,7 @@ describe('with a generator for each group of nodes', () => {
       ms(100),
       ms(200),
     ])
-    const limit = new AllowedFaults(createScenario(faults)).findOutageLimit(
+    const limit = new FaultModel(createScenario(faults)).findOutageLimit(
       crash('n1', { lasts: ms(50) }),
     )
     expect(limit.durationMax).toBe(ms(100))

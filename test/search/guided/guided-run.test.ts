@@ -17,7 +17,7 @@ import {
   simulate,
 } from 'lightcone'
 import { expect, it } from 'vitest'
-import { AllowedFaults } from '../../../src/search/fault-model/fault-templates.ts'
+import { FaultModel } from '../../../src/search/fault-model/fault-model.ts'
 import { GuidedRun } from '../../../src/search/guided/guided-run.ts'
 import { listTurns } from '../../../src/search/guided/strategy/strategy.ts'
 import { filterByBudget } from '../../../src/simulator/faults/budget.ts'
@@ -33,8 +33,8 @@ function record(faults: Scenario['faults'], count: number, options = {}, otherNo
   const base = plainRaft(undefined, faults)
   const nodes = { ...base.nodes, ...otherNodes }
   const scenario = { ...base, nodes, healAt, until: seconds(2), holds: [] }
-  const allowedFaults = new AllowedFaults(scenario)
-  const turns = listTurns(allowedFaults, {
+  const faultModel = new FaultModel(scenario)
+  const turns = listTurns(faultModel, {
     hasDatagrams: true,
     settlesEarly: false,
     broadcasts: ['requestVote'],
@@ -43,7 +43,7 @@ function record(faults: Scenario['faults'], count: number, options = {}, otherNo
   })
   return Array.from({ length: count }, (_, number) => {
     const identity = { seed: `game ${number}`, kind: turns[number % turns.length] }
-    const guided = new GuidedRun(scenario, allowedFaults, identity, options, true)
+    const guided = new GuidedRun(scenario, faultModel, identity, options, true)
     const run = guided.execute()
     return { scenario, run, plan: guided.toPlan(run) }
   })

@@ -10,7 +10,7 @@ import {
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import shards from '../../../bench/search-targets/tuned/shards.ts'
-import { AllowedFaults } from '../../../src/search/fault-model/fault-templates.ts'
+import { FaultModel } from '../../../src/search/fault-model/fault-model.ts'
 import { GuidedRun } from '../../../src/search/guided/guided-run.ts'
 import {
   drawHeldMessages,
@@ -19,9 +19,9 @@ import {
 import { mapValues } from '../../../src/simulator/data/collections.ts'
 
 function* listRuns(subject, kind, count) {
-  const allowedFaults = new AllowedFaults(subject)
+  const faultModel = new FaultModel(subject)
   for (let number = 1; number <= count; number++) {
-    const guided = new GuidedRun(subject, allowedFaults, { seed: `game ${number}`, kind }, {}, true)
+    const guided = new GuidedRun(subject, faultModel, { seed: `game ${number}`, kind }, {}, true)
     const run = guided.execute()
     yield { run, plan: guided.toPlan(run) }
   }

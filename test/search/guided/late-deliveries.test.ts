@@ -1,6 +1,6 @@
 import { always, defineNode, lateMessages, ms, scenario, seconds } from 'lightcone'
 import { expect, it } from 'vitest'
-import { AllowedFaults } from '../../../src/search/fault-model/fault-templates.ts'
+import { FaultModel } from '../../../src/search/fault-model/fault-model.ts'
 import { GuidedRun } from '../../../src/search/guided/guided-run.ts'
 import { drawRepeatedMessages } from '../../../src/search/guided/strategy/focused-tactics.ts'
 
@@ -31,10 +31,10 @@ function countRunsAbove(limit) {
     until: seconds(3),
     holds: [always('the load is bounded', server, ([{ requests }]) => requests <= limit)],
   })
-  const allowedFaults = new AllowedFaults(subject)
+  const faultModel = new FaultModel(subject)
   return Array.from({ length: 50 }, (_, number) => {
     const identity = { seed: `game ${number}`, kind: drawRepeatedMessages }
-    return new GuidedRun(subject, allowedFaults, identity, {}, false).execute()
+    return new GuidedRun(subject, faultModel, identity, {}, false).execute()
   }).filter(({ verdict }) => verdict === 'violated').length
 }
 

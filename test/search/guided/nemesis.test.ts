@@ -1,6 +1,6 @@
 import { always, chaos, crashes, defineNode, ms, scenario, seconds, simulate } from 'lightcone'
 import { expect, it } from 'vitest'
-import { AllowedFaults } from '../../../src/search/fault-model/fault-templates.ts'
+import { FaultModel } from '../../../src/search/fault-model/fault-model.ts'
 import { GuidedRun } from '../../../src/search/guided/guided-run.ts'
 
 /** `n1` tells `n2` every 100 ms how often it has started. */
@@ -62,8 +62,8 @@ function crashAtSends(overrides, subject = testScenario) {
       },
     ],
   })
-  const allowedFaults = new AllowedFaults(subject)
-  const guided = new GuidedRun(subject, allowedFaults, { seed: 'game 1', kind }, {}, true)
+  const faultModel = new FaultModel(subject)
+  const guided = new GuidedRun(subject, faultModel, { seed: 'game 1', kind }, {}, true)
   return guided.toPlan(guided.execute())
 }
 

@@ -1,6 +1,6 @@
 import { chaos, cluster, crashes, defineNode, ms, scenario, seconds, simulate } from 'lightcone'
 import { expect, it } from 'vitest'
-import { AllowedFaults } from '../../../src/search/fault-model/fault-templates.ts'
+import { FaultModel } from '../../../src/search/fault-model/fault-model.ts'
 import { GuidedRun } from '../../../src/search/guided/guided-run.ts'
 
 const voters = ['n1', 'n2', 'n3', 'n4', 'n5']
@@ -28,7 +28,7 @@ function listRounds(rounds, { starters = ['n1'], faults = [chaos()] } = {}) {
   const nodes = { ...cluster(5, voter({ starters })), p1: proposer({ starters }) }
   const subject = scenario({ title: 'Polls', nodes, faults, until: seconds(8) })
   const identity = { seed: 'game 1', kind: () => ({ rounds: { hiddenTypes: [], ...rounds } }) }
-  const guided = new GuidedRun(subject, new AllowedFaults(subject), identity, {}, true)
+  const guided = new GuidedRun(subject, new FaultModel(subject), identity, {}, true)
   const { sent } = simulate(subject, { plan: guided.toPlan(guided.execute()), recordSent: true })
   return Array.from({ length: roundCount }, (_, round) =>
     sent.filter(({ message, arrivals }) => message.round === round && arrivals.length > 0),

@@ -10,7 +10,7 @@ import {
   restrictToProperty,
   TrialRunner,
 } from '../../../failures/trials/trial-runner.ts'
-import { ScenarioLimits } from '../../../search/fault-model/fault-model.ts'
+import { FaultModel } from '../../../search/fault-model/fault-model.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Plan } from '../../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
@@ -56,12 +56,12 @@ function tryFixedLatency(
   { plan, events, violations, sent = [] }: Run,
 ): Run | null {
   const violation = violations[0]!
-  const limits = new ScenarioLimits(scenario)
+  const faultModel = new FaultModel(scenario)
   // With another latency, a run may never settle.
   const eventLimit = 4 * events + 1_000
   const trials = new TrialRunner(scenario, violation, eventLimit)
-  for (const latency of limits.listFixedLatencies(sent)) {
-    const network = limits.createNetwork(latency)
+  for (const latency of faultModel.links.listFixedLatencies(sent)) {
+    const network = faultModel.links.createNetwork(latency)
     const control = new ControlCheck(scenario, plan, violation, { network, eventLimit })
     const run = trials.run({ ...plan, network }, { record: true })
     if (run !== null && control.hasSameWording(run.violations[0]!)) return run

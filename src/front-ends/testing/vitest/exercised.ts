@@ -1,12 +1,12 @@
 import type { MatcherState } from 'vitest'
 import { runQuietly } from '../../../platform/runner/campaign/quiet-runs.ts'
 import {
-  allowedFaults,
   type Batch,
   batchFromRun,
   emptyBatch,
   mergeBatches,
 } from '../../../search/campaign/batch.ts'
+import { listFaultKinds } from '../../../search/fault-model/possible-faults.ts'
 import { sortBy } from '../../../simulator/data/collections.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { editDistance } from '../../../simulator/kernel/nearest.ts'
@@ -91,7 +91,7 @@ function countExercised(received: unknown, seeds: number): Tally {
 function countInRun(run: Run): Tally {
   const scenario = findScenario(run)
   return new Map([
-    ...(scenario ? allowedFaults(scenario) : []).map((kind) => [kind, 0] as const),
+    ...(scenario ? listFaultKinds(scenario) : []).map((kind) => [kind, 0] as const),
     ...Object.entries(run.stats.notes),
     ...Object.entries(run.stats.faults),
     ...run.properties.map(({ name, exercised }) => [name, exercised] as const),

@@ -10,7 +10,7 @@ import { mayHaveReplicas } from '../../../simulator/node/service.ts'
 import { isSuite } from '../../../simulator/simulation/scenario/rough-runs.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
 import type { SentMessage } from '../../../simulator/simulation/transport/pinned-network.ts'
-import type { AllowedFaults } from '../../fault-model/fault-templates.ts'
+import type { FaultModel } from '../../fault-model/fault-model.ts'
 
 /** The steps in which one kind of server sends one kind of message. */
 export interface StepKind {
@@ -44,8 +44,8 @@ const word = /^[A-Za-z][A-Za-z_.:-]+$/
  * Whether the system has handlers or generators of several kinds, and the user has written one.
  * Real code has systematic runs instead, and a suite has too few guided runs to spare.
  */
-export function mayHaveGlue(scenario: Scenario, allowedFaults: AllowedFaults): boolean {
-  const definitions = [...findSystemNodes(scenario, allowedFaults).values()]
+export function mayHaveGlue(scenario: Scenario, faultModel: FaultModel): boolean {
+  const definitions = [...findSystemNodes(scenario, faultModel).values()]
   return (
     new Set(definitions.map(({ kind }) => kind)).size > 1 &&
     definitions.some(({ isUserKind }) => isUserKind) &&
@@ -61,10 +61,10 @@ export function mayHaveGlue(scenario: Scenario, allowedFaults: AllowedFaults): b
  */
 export function findGlue(
   scenario: Scenario,
-  allowedFaults: AllowedFaults,
+  faultModel: FaultModel,
   sent: readonly SentMessage[],
 ): GlueTraffic[] {
-  const system = findSystemNodes(scenario, allowedFaults)
+  const system = findSystemNodes(scenario, faultModel)
   const getKind = (id: string) => scenario.nodes[id]!.definition.kind
   const ofSystem = sent.filter(({ from, to }) => from !== to && system.has(from))
   const kinds = [...groupBy(ofSystem, ({ from }) => getKind(from))].map(([nodeKind, messages]) => {
@@ -83,11 +83,8 @@ export function findGlue(
 }
 
 /** The servers, and the user's clients that may crash, such as one that drives a transaction. */
-function findSystemNodes(
-  { nodes }: Scenario,
-  allowedFaults: AllowedFaults,
-): Map<string, NodeDefinition> {
-  const mayCrash = allowedFaults.listTargets('crash')
+function findSystemNodes({ nodes }: Scenario, faultModel: FaultModel): Map<string, NodeDefinition> {
+  const mayCrash = faultModel.templates.listTargets('crash')
   return new Map(
     Object.entries(nodes)
       .map(([id, { definition }]) => [id, definition] as const)

@@ -79,8 +79,8 @@ export class StepAimer {
 
   /** Returns whether the scenario allows the crash. */
   private crashSender({ from, sentAt }: OutgoingMessage): boolean {
-    const { allowedFaults, random, nodes } = this.context
-    const templates = allowedFaults.listTemplates('crash', nodes[from]!)
+    const { faultModel, random, nodes } = this.context
+    const templates = faultModel.templates.list('crash', nodes[from]!)
     return (
       templates.length > 0 &&
       this.scheduler.inject(random.pick(templates), sentAt + 1, [1, Infinity]) !== null
@@ -92,9 +92,9 @@ export class StepAimer {
   }
 
   private deliverLate(sent: OutgoingMessage, isCopy: boolean): DeliveryDecision | null {
-    const { allowedFaults, outages, random, end } = this.context
+    const { faultModel, outages, random, end } = this.context
     const { from, to, sentAt } = sent
-    const { canDuplicate, delayMax, behaviour } = allowedFaults.deliveries.getLimits(from, to)
+    const { canDuplicate, delayMax, behaviour } = faultModel.deliveries.getLimits(from, to)
     if (!(isCopy ? canDuplicate : outages.canDelay(sent))) return null
     // A normal latency of the link, drawn from a random 32-bit word.
     const latency = behaviour.latency(random.word())

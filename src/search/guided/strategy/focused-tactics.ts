@@ -22,7 +22,7 @@ export function drawFailovers(drawer: TacticDrawer): Tactics {
   const { random } = drawer
   const outages: NemesisStrategy = {
     ...drawer.drawOutages(true),
-    kinds: outageKinds.filter((kind) => drawer.allowedFaults.allows(kind)).slice(0, 1),
+    kinds: outageKinds.filter((kind) => drawer.faultModel.templates.allows(kind)).slice(0, 1),
     ...aimAtLeaders(drawer),
   }
   return {

@@ -6,7 +6,7 @@
  */
 import type { Random } from '../../../simulator/kernel/random.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
-import type { AllowedFaults } from '../../fault-model/fault-templates.ts'
+import type { FaultModel } from '../../fault-model/fault-model.ts'
 import type { StepAim } from '../glue/step-aimer.ts'
 import type { LossyPartitionStrategy } from '../lossy-partition.ts'
 import { drawDuration } from '../run-context.ts'
@@ -63,14 +63,14 @@ const aimedRatioMax = 2
  * @param isSuite A suite has too few guided runs for held messages and combinations.
  */
 export function listTurns(
-  allowedFaults: AllowedFaults,
+  faultModel: FaultModel,
   traffic: TrafficProfile,
   isSuite = false,
 ): StrategyKind[] {
-  const turns = listTurnsOfMix(allowedFaults, traffic, isSuite)
+  const turns = listTurnsOfMix(faultModel, traffic, isSuite)
   if (traffic.horizon === undefined || !traffic.settlesEarly) return addAimedTurns(turns, traffic)
   // A short inline test may make one decision or several, and neither mix is best for both.
-  const others = listTurnsOfMix(allowedFaults, { ...traffic, settlesEarly: false }, isSuite)
+  const others = listTurnsOfMix(faultModel, { ...traffic, settlesEarly: false }, isSuite)
   return turns.flatMap((kind, index) => [kind, others[index % others.length]!])
 }
 
@@ -99,19 +99,18 @@ export function aimAt(target: StepAim): StrategyKind {
 }
 
 function listTurnsOfMix(
-  allowedFaults: AllowedFaults,
+  faultModel: FaultModel,
   traffic: TrafficProfile,
   isSuite: boolean,
 ): StrategyKind[] {
-  const crashes = allowedFaults.allows('crash') || allowedFaults.allows('wipe')
-  const isCluster = allowedFaults.context.nodes.length > 1
-  const isolates = isCluster && allowedFaults.allows('isolation')
-  const failsOver = isCluster && outageKinds.some((kind) => allowedFaults.allows(kind))
-  const reorders = traffic.hasDatagrams && allowedFaults.deliveries.canDisturbMessages
-  const holdsMessages =
-    !isSuite && traffic.hasDatagrams && allowedFaults.deliveries.canReorderMessages
+  const crashes = faultModel.templates.allows('crash') || faultModel.templates.allows('wipe')
+  const isCluster = faultModel.context.nodes.length > 1
+  const isolates = isCluster && faultModel.templates.allows('isolation')
+  const failsOver = isCluster && outageKinds.some((kind) => faultModel.templates.allows(kind))
+  const reorders = traffic.hasDatagrams && faultModel.deliveries.canDisturbMessages
+  const holdsMessages = !isSuite && traffic.hasDatagrams && faultModel.deliveries.canReorderMessages
   const { broadcasts, announcements, settlesEarly } = traffic
-  const hasRounds = reorders && broadcasts.length > 0 && !allowedFaults.deliveries.limitsPartitions
+  const hasRounds = reorders && broadcasts.length > 0 && !faultModel.templates.limitsPartitions
   const hideDecisions = (drawer: TacticDrawer) => drawHiddenDecisions(drawer, traffic)
   // A bug in the recovery of a decision takes several rounds, so few runs hit it.
   const recoveryTurns = settlesEarly ? 60 : 14
@@ -175,12 +174,12 @@ function drawCombination(drawer: TacticDrawer, turns: readonly StrategyKind[]): 
 export function drawStrategy(
   kind: StrategyKind,
   random: Random,
-  allowedFaults: AllowedFaults,
+  faultModel: FaultModel,
   end: Micros,
 ): Strategy {
   // Messages across cuts need short outages, so that several fit into the longest message delay.
   const timeScaleMax = end / (kind === drawMessagesAcrossCuts ? 48 : 12)
-  const timeScale = drawDuration(random, 12 * allowedFaults.deliveries.typicalLatency, timeScaleMax)
+  const timeScale = drawDuration(random, 12 * faultModel.deliveries.typicalLatency, timeScaleMax)
   const common = {
     timeScale,
     keepsBackgroundFaults: end === 0,
@@ -188,7 +187,7 @@ export function drawStrategy(
     crashesOneNode: random.chance(kind === drawRestartsAtFailovers ? 2 : 1, 4),
   }
   if (end === 0) return { ...common, lossyPartition: null, phases: [] }
-  const drawer = new TacticDrawer(random, allowedFaults, timeScale)
+  const drawer = new TacticDrawer(random, faultModel, timeScale)
   if (kind !== 'mixed') {
     const tactics = addSlowdowns(drawer, kind(drawer))
     // Late messages need lossy partitions, because they would not get past `partition` faults.
@@ -215,7 +214,7 @@ export function drawStrategy(
 /** Slowdowns join most runs with nemeses, and replace those whose faults the scenario lacks. */
 function addSlowdowns(drawer: TacticDrawer, tactics: Tactics): Tactics {
   const { nemeses } = tactics
-  if (nemeses === undefined || !drawer.allowedFaults.allows('slow')) return tactics
+  if (nemeses === undefined || !drawer.faultModel.templates.allows('slow')) return tactics
   const isReplacement = nemeses.length > 0 && nemeses.every(({ kinds }) => kinds.length === 0)
   if (drawer.random.chance(1, 3) && !isReplacement) return tactics
   return { ...tactics, nemeses: [...nemeses, drawer.drawSlowdowns()] }

@@ -8,7 +8,8 @@
 import { drawLogUniform } from '../../../simulator/faults/generator.ts'
 import type { Random } from '../../../simulator/kernel/random.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
-import type { AimedFaultKind, AllowedFaults } from '../../fault-model/fault-templates.ts'
+import type { FaultModel } from '../../fault-model/fault-model.ts'
+import type { AimedFaultKind } from '../../fault-model/fault-templates.ts'
 import type { TimerStrategy } from '../aligned-timers.ts'
 import type { StepAim } from '../glue/step-aimer.ts'
 import type { HoldStrategy } from '../held-messages.ts'
@@ -46,16 +47,16 @@ export const never = Infinity
 /** @param timeScale A guess at the protocol's timeouts, in µs. */
 export class TacticDrawer {
   readonly random: Random
-  readonly allowedFaults: AllowedFaults
+  readonly faultModel: FaultModel
   readonly timeScale: Micros
   /** The network's median latency in µs. */
   readonly latency: number
 
-  constructor(random: Random, allowedFaults: AllowedFaults, timeScale: Micros) {
+  constructor(random: Random, faultModel: FaultModel, timeScale: Micros) {
     this.random = random
-    this.allowedFaults = allowedFaults
+    this.faultModel = faultModel
     this.timeScale = timeScale
-    this.latency = allowedFaults.deliveries.typicalLatency
+    this.latency = faultModel.deliveries.typicalLatency
   }
 
   /** Restarts shorter than a timeout, so that a node loses its volatile state in mid-exchange. */
@@ -90,7 +91,7 @@ export class TacticDrawer {
    */
   drawOutages(isMain: boolean): NemesisStrategy {
     // Larger clusters have more events per round, and must still make progress between faults.
-    const size = this.allowedFaults.context.nodes.length
+    const size = this.faultModel.context.nodes.length
     return {
       steps:
         isMain || this.random.chance(1, 2)
@@ -152,7 +153,7 @@ export class TacticDrawer {
 
   /** Returns `null` if the scenario allows only the partitions that it draws itself. */
   drawLossyPartition(): LossyPartitionStrategy | null {
-    if (this.allowedFaults.deliveries.limitsPartitions) return null
+    if (this.faultModel.templates.limitsPartitions) return null
     return {
       sparesLinkOneIn: this.random.pick([0, 0, 3]),
       staggerMax: Math.floor(this.timeScale * this.random.pick([0, 0, 0, 0.5, 1.5])),
@@ -221,7 +222,7 @@ export class TacticDrawer {
 
   /** Whether to disturb the messages of clients, which are the only ones that a lone server has. */
   drawIncludesClients(): boolean {
-    return this.allowedFaults.context.nodes.length === 1 || this.random.chance(1, 3)
+    return this.faultModel.context.nodes.length === 1 || this.random.chance(1, 3)
   }
 
   drawStaleMessages(): StaleMessageStrategy {
@@ -248,7 +249,7 @@ export class TacticDrawer {
    */
   drawKinds(...choices: AimedFaultKind[][]): AimedFaultKind[] {
     const allowed = choices
-      .map((kinds) => kinds.filter((kind) => this.allowedFaults.allows(kind)))
+      .map((kinds) => kinds.filter((kind) => this.faultModel.templates.allows(kind)))
       .filter(({ length }) => length > 0)
     return allowed.length === 0 ? [] : this.random.pick(allowed)
   }

@@ -8,9 +8,10 @@ import type {
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../../simulator/simulation/simulate.ts'
 import { Simulation } from '../../../simulator/simulation/simulation.ts'
-import type { AllowedFaults } from '../../fault-model/fault-templates.ts'
-import { redrawWorkload } from '../../fault-model/fault-model.ts'
+import type { FaultModel } from '../../fault-model/fault-model.ts'
+import { redrawWorkload } from '../../fault-model/workload-limits.ts'
 import { isInlineTest } from '../../runs/base-plan.ts'
+import { createGuidedBasePlan } from '../base-plan.ts'
 import { findGlue, listStepKinds, mayHaveGlue, type StepKind } from '../glue/glue-steps.ts'
 
 /** How a scenario's nodes communicate without generated crashes and network faults. */
@@ -42,7 +43,7 @@ const bodyExtension = seconds(2)
 /** Executes one run without generated crashes and network faults, up to `until` (in µs). */
 export function profileTraffic(
   scenario: Scenario,
-  allowedFaults: AllowedFaults,
+  faultModel: FaultModel,
   options: ProfileOptions,
 ): TrafficProfile {
   let hasDatagrams = false
@@ -55,7 +56,7 @@ export function profileTraffic(
     { ...scenario, holds: [] },
     {
       ...options,
-      plan: allowedFaults.createBasePlan(profileSeed),
+      plan: createGuidedBasePlan(faultModel, profileSeed),
       messages: 'trusted',
       interceptor: observer,
       // A delivery policy that only observes.
@@ -77,19 +78,17 @@ export function profileTraffic(
     settlesEarly: lastSentAt < (horizon === undefined ? options.until / 8 : horizon / 2),
     broadcasts: [...observer.broadcasts],
     announcements: observer.listAnnouncements(),
-    glueSteps: mayHaveGlue(scenario, allowedFaults)
-      ? profileGlue(scenario, allowedFaults, options)
-      : [],
+    glueSteps: mayHaveGlue(scenario, faultModel) ? profileGlue(scenario, faultModel, options) : [],
   }
 }
 
 /** Counts the steps of the glue in several runs, as a mean for one. */
 function profileGlue(
   scenario: Scenario,
-  allowedFaults: AllowedFaults,
+  faultModel: FaultModel,
   options: ProfileOptions,
 ): StepKind[] {
-  const base = allowedFaults.createBasePlan(profileSeed)
+  const base = createGuidedBasePlan(faultModel, profileSeed)
   const sent = Array.from({ length: glueProfileRuns }, (_, number) => {
     const plan = redrawWorkload(scenario, base, `${profileSeed} ${number}`)
     return simulate(
@@ -98,9 +97,9 @@ function profileGlue(
     ).sent!
   }).flat()
   const mayCrash = new Set(
-    allowedFaults.listTargets('crash').map((id) => scenario.nodes[id]!.definition.kind),
+    faultModel.templates.listTargets('crash').map((id) => scenario.nodes[id]!.definition.kind),
   )
-  return findGlue(scenario, allowedFaults, sent)
+  return findGlue(scenario, faultModel, sent)
     .filter(({ nodeKind, needsAim }) => needsAim && mayCrash.has(nodeKind))
     .flatMap(listStepKinds)
     .map((step) => ({ ...step, count: Math.ceil(step.count / glueProfileRuns) }))

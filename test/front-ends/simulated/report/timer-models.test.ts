@@ -3,7 +3,7 @@ import type { Sim } from 'lightcone/inline'
 import { expect, it } from 'vitest'
 import { recordSteps } from '../../../../src/failures/steps/record-steps.ts'
 import { SteeredRun } from '../../../../src/failures/steps/steered-run.ts'
-import { SteeringLimits } from '../../../../src/failures/steps/steering-limits.ts'
+import { FaultModel } from '../../../../src/search/fault-model/fault-model.ts'
 import { withScenario } from '../../../real-code/inline/with-scenario.ts'
 
 /** Sleeps ten times. Returns the delays in ms before and after each is made as short as it can be. */
@@ -25,7 +25,7 @@ function hurry(computeDelay: (round: number) => number) {
     const list = recordSteps(scenario, start)
     const before = delays
     const options = { timing: 'earliest', eventsMax: 100 } as const
-    const steered = new SteeredRun(new SteeringLimits(scenario), list, options)
+    const steered = new SteeredRun(new FaultModel(scenario), list, options)
     steered.execute()
     const plan = steered.toPlan()
     expect(plan.timers).toBeUndefined()

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import isr from '../../../../bench/search-targets/tuned/isr.js'
 import kafka from '../../../../scenarios/kafka/a-consumer-delivers-at-least-once.ts'
 import leases from '../../../../scenarios/lease-lock/workers-take-turns-under-chaos.ts'
-import { AllowedFaults } from '../../../../src/search/fault-model/fault-templates.ts'
+import { FaultModel } from '../../../../src/search/fault-model/fault-model.ts'
 import {
   findGlue,
   mayHaveGlue,
@@ -21,7 +21,7 @@ import { createJobQueue } from './polling-workers.ts'
 const timing = { every: ms(200), downFor: [ms(1), ms(50)] }
 
 const profile = (subject: Scenario) =>
-  profileTraffic(subject, new AllowedFaults(subject), { until: subject.until })
+  profileTraffic(subject, new FaultModel(subject), { until: subject.until })
 
 it.each([
   [{ type: 'ack', transaction: 'first' }, 'ack'],
@@ -37,7 +37,7 @@ it.each([
 
 it('takes the kinds of server that talk mostly to other kinds for glue, if there is a group', () => {
   const subject = createMovedCounter({ faults: [] })
-  const allowed = new AllowedFaults(subject)
+  const allowed = new FaultModel(subject)
   const { sent } = simulate(subject, { seed: 1, recordSent: true })
   expect(findGlue(subject, allowed, sent)).toMatchObject([{ nodeKind: 'mover', needsAim: true }])
   const withHeartbeats = (count: number) =>
@@ -49,8 +49,8 @@ it('takes the kinds of server that talk mostly to other kinds for glue, if there
 })
 
 it('looks for glue only if the user has written a kind of server', () => {
-  expect(mayHaveGlue(kafka, new AllowedFaults(kafka))).toBe(true)
-  expect(mayHaveGlue(leases, new AllowedFaults(leases))).toBe(false)
+  expect(mayHaveGlue(kafka, new FaultModel(kafka))).toBe(true)
+  expect(mayHaveGlue(leases, new FaultModel(leases))).toBe(false)
 })
 
 it('profiles the steps of the glue that may crash', () => {
@@ -67,7 +67,7 @@ it('profiles the steps of the glue that may crash', () => {
 })
 
 it('leaves glue that sends a quarter of all messages to the other strategies', () => {
-  expect(mayHaveGlue(isr, new AllowedFaults(isr))).toBe(true)
+  expect(mayHaveGlue(isr, new FaultModel(isr))).toBe(true)
   expect(profile({ ...isr, until: isr.healAt ?? isr.until }).glueSteps).toEqual([])
 })
 
@@ -88,7 +88,7 @@ it('takes no client for glue that cannot crash, or that is shipped', () => {
   for (const subject of [spared, shipped]) {
     const { sent } = simulate({ ...subject, faults: [] }, { seed: 1, recordSent: true })
     expect(sent.map(({ from }) => from)).toContain('worker')
-    expect(findGlue(subject, new AllowedFaults(subject), sent)).toEqual([])
+    expect(findGlue(subject, new FaultModel(subject), sent)).toEqual([])
   }
 })
 
@@ -108,7 +108,7 @@ it('gives aimed runs a share that grows with the glue, and keeps the order of th
   const traffic = profile(subject)
   const listNames = (count: number) => {
     const glueSteps = Array(count).fill(traffic.glueSteps[0])
-    const turns = listTurns(new AllowedFaults(subject), { ...traffic, glueSteps })
+    const turns = listTurns(new FaultModel(subject), { ...traffic, glueSteps })
     return turns.map((kind) => (kind === 'mixed' ? kind : kind.name))
   }
   const getShare = (names: string[]) => names.filter((name) => name === 'aim').length / names.length

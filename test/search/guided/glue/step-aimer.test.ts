@@ -1,6 +1,6 @@
 import { crashes, ms, partitions, simulate } from 'lightcone'
 import { expect, it } from 'vitest'
-import { AllowedFaults } from '../../../../src/search/fault-model/fault-templates.ts'
+import { FaultModel } from '../../../../src/search/fault-model/fault-model.ts'
 import { nameMessage } from '../../../../src/search/guided/glue/glue-steps.ts'
 import type { AimAction } from '../../../../src/search/guided/glue/step-aimer.ts'
 import { GuidedRun } from '../../../../src/search/guided/guided-run.ts'
@@ -11,11 +11,11 @@ const downFor = [ms(5), ms(20)]
 /** Aims at the first of the two messages of the mover's reports, and replays each run. */
 function aim(action: AimAction, { runs = 4, ...options } = {}) {
   const subject = createMovedCounter({ installsTwice: false, ...options })
-  const allowedFaults = new AllowedFaults(subject)
+  const faultModel = new FaultModel(subject)
   const step = { nodeKind: 'mover', messageName: 'submit log', count: 8 }
   return Array.from({ length: runs }, (_, number) => {
     const identity = { seed: `game ${number}`, kind: () => ({ aim: { step, action } }) }
-    const guided = new GuidedRun(subject, allowedFaults, identity, {}, true)
+    const guided = new GuidedRun(subject, faultModel, identity, {}, true)
     const run = guided.execute()
     const plan = guided.toPlan(run)
     const { sent } = simulate(subject, { plan, recordSent: true })

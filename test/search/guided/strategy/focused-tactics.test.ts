@@ -19,7 +19,7 @@ import isr from '../../../../bench/search-targets/tuned/isr.js'
 import members from '../../../../bench/search-targets/tuned/members.js'
 import quorumLock from '../../../../bench/search-targets/tuned/quorum-lock.js'
 import twoPhaseCommit from '../../../../bench/search-targets/tuned/two-phase-commit.js'
-import { AllowedFaults } from '../../../../src/search/fault-model/fault-templates.ts'
+import { FaultModel } from '../../../../src/search/fault-model/fault-model.ts'
 import { GuidedRun } from '../../../../src/search/guided/guided-run.ts'
 import {
   drawFailovers,
@@ -74,15 +74,9 @@ it.for([
   { tags: 'slow' },
   ([bug, kind, create]) => {
     const faulty = create(bug)
-    const allowedFaults = new AllowedFaults(faulty)
+    const faultModel = new FaultModel(faulty)
     for (let number = 1; number <= 2_000; number++) {
-      const guided = new GuidedRun(
-        faulty,
-        allowedFaults,
-        { seed: `game ${number}`, kind },
-        {},
-        true,
-      )
+      const guided = new GuidedRun(faulty, faultModel, { seed: `game ${number}`, kind }, {}, true)
       const run = guided.execute()
       if (run.violations.length === 0) continue
       const plan = guided.toPlan(run)

@@ -11,7 +11,7 @@ import {
 } from 'lightcone'
 import { expect, it } from 'vitest'
 import zyzzyva from '../../../../bench/search-targets/published/zyzzyva.ts'
-import { AllowedFaults } from '../../../../src/search/fault-model/fault-templates.ts'
+import { FaultModel } from '../../../../src/search/fault-model/fault-model.ts'
 import { drawStrategy, listTurns } from '../../../../src/search/guided/strategy/strategy.ts'
 import { profileTraffic } from '../../../../src/search/guided/strategy/traffic-profile.ts'
 import { Random } from '../../../../src/simulator/kernel/random.ts'
@@ -33,9 +33,9 @@ function listNames(faults, options = {}) {
   const { servers = 3, repeats = true, network = {}, isSuite, horizon } = options
   const nodes = cluster(servers, greeter({ repeats }))
   const testScenario = scenario({ title: 'Greetings', nodes, network, faults, until: seconds(1) })
-  const allowedFaults = new AllowedFaults(testScenario)
-  const traffic = profileTraffic(testScenario, allowedFaults, { until: seconds(1) })
-  return listTurns(allowedFaults, { ...traffic, horizon }, isSuite).map((kind) =>
+  const faultModel = new FaultModel(testScenario)
+  const traffic = profileTraffic(testScenario, faultModel, { until: seconds(1) })
+  return listTurns(faultModel, { ...traffic, horizon }, isSuite).map((kind) =>
     kind === 'mixed' ? kind : kind.name,
   )
 }
@@ -78,12 +78,12 @@ it('combines the tactics of several strategies, except those that exclude each o
   const nodes = cluster(3, greeter({ repeats: true }))
   const until = seconds(1)
   const subject = scenario({ title: 'Greetings', nodes, faults: [chaos()], until })
-  const allowedFaults = new AllowedFaults(subject)
-  const turns = listTurns(allowedFaults, profileTraffic(subject, allowedFaults, { until }))
+  const faultModel = new FaultModel(subject)
+  const turns = listTurns(faultModel, profileTraffic(subject, faultModel, { until }))
   const combine = turns.find(({ name }) => name === 'combine')
   const phases = Array.from(
     { length: 200 },
-    (_, seed) => drawStrategy(combine, new Random(`${seed}`), allowedFaults, until).phases[0],
+    (_, seed) => drawStrategy(combine, new Random(`${seed}`), faultModel, until).phases[0],
   )
   const count = (...tactics) => phases.filter((phase) => tactics.every((key) => phase[key])).length
   expect(count('heldMessages', 'rounds')).toBeGreaterThan(0)
@@ -100,7 +100,7 @@ it('partitions no rounds if the budget counts partitions', () => {
 
 it('takes a decision for an announcement, but neither a request nor a heartbeat', () => {
   const profile = (subject) =>
-    profileTraffic(subject, new AllowedFaults(subject), { until: seconds(1) })
+    profileTraffic(subject, new FaultModel(subject), { until: seconds(1) })
   expect(profile(zyzzyva).announcements).toEqual(['decided'])
   const nodes = cluster(3, greeter({ repeats: true }))
   expect(profile(scenario({ title: 'Heartbeats', nodes, until: seconds(1) }))).toMatchObject({

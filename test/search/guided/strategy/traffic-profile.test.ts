@@ -1,7 +1,7 @@
 import { chaos, ms, partitions, seconds } from 'lightcone'
 import type { Sim } from 'lightcone/inline'
 import { expect, it } from 'vitest'
-import { AllowedFaults } from '../../../../src/search/fault-model/fault-templates.ts'
+import { FaultModel } from '../../../../src/search/fault-model/fault-model.ts'
 import { GuidedSearch } from '../../../../src/search/guided/guided-search.ts'
 import { profileTraffic } from '../../../../src/search/guided/strategy/traffic-profile.ts'
 import { withScenario } from '../../../real-code/inline/with-scenario.ts'
@@ -28,7 +28,7 @@ it.each([
   async ({ busy, endsFaults, settlesEarly }) => {
     const body = pingFor(seconds(busy), endsFaults)
     const profile = await withScenario({ faults: [chaos()] }, body, ({ scenario }) =>
-      profileTraffic(scenario, new AllowedFaults(scenario), { until: scenario.until }),
+      profileTraffic(scenario, new FaultModel(scenario), { until: scenario.until }),
     )
     expect(profile).toMatchObject({ horizon: seconds(busy + 2), settlesEarly })
   },
