@@ -58,10 +58,8 @@ export class TimeCutter {
   shorten(plan: Plan, random: Random): Plan | null {
     const original = this.confirm(plan)
     if (original === null) return null
-    const budget = Math.max(
-      workMax / getEventCost(this.faultModel.scenario),
-      runsMin * original.events,
-    )
+    const { scenario } = this.faultModel
+    const budget = Math.max(workMax / getEventCost(scenario), runsMin * original.events)
     let best = original
     let progressCost = this.cost
     const hasWorkLeft = () => this.cost < Math.min(budget, progressCost + patience * best.events)

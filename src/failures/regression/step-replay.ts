@@ -139,11 +139,9 @@ export class StepReplay {
     const { scenario } = faultModel
     const options = { recordSent: true }
     const steered = simulate(scenario, { ...options, plan })
-    const isAllowed =
-      faultModel.listDisallowedPins(steered).length === 0 &&
-      faultModel.countExcessFaults(plan.faults) <=
-        faultModel.countExcessFaults(this.list.plan.faults)
-    if (!isAllowed) return null
+    const excessMax = faultModel.countExcessFaults(this.list.plan.faults)
+    if (faultModel.countExcessFaults(plan.faults) > excessMax) return null
+    if (faultModel.listDisallowedPins(steered).length > 0) return null
     const corrected = keepLinkRules(scenario, plan)
     const run = corrected === plan ? steered : simulate(scenario, { ...options, plan: corrected })
     if (!this.fails(run)) {

@@ -33,7 +33,6 @@ const stretchRange = [800, 1_300] as const
 const extension = 1.5
 
 export class Variations {
-  private readonly scenario: Scenario
   private readonly faultModel: FaultModel
   private readonly saved: Variation
   private readonly original: Variation | undefined
@@ -42,7 +41,6 @@ export class Variations {
   constructor(faultModel: FaultModel, failure: FailureRecord) {
     const { scenario } = faultModel
     const { plan, original, schedule = emptySchedule } = failure
-    this.scenario = scenario
     this.faultModel = faultModel
     this.saved = { plan: this.extend(withChosenFaults(scenario, plan, schedule)), schedule }
     this.original = original && { plan: this.extend(original), schedule: emptySchedule }
@@ -99,10 +97,11 @@ export class Variations {
     if (until === undefined) return plan
     // Shrinking has removed the later scripted faults, which a property may presuppose. A run that
     // stops just short of the scenario's end skips the final checks that assume progress.
-    const scripted = this.scenario.faults.flatMap((source) =>
+    const { scenario } = this.faultModel
+    const scripted = scenario.faults.flatMap((source) =>
       'at' in source && source.at > until ? source.at : [],
     )
-    const end = Math.min(Math.ceil(until * extension), this.scenario.until, ...scripted) - 1
+    const end = Math.min(Math.ceil(until * extension), scenario.until, ...scripted) - 1
     return { ...plan, until: Math.max(until, end) }
   }
 
@@ -111,7 +110,7 @@ export class Variations {
     choosePlacement: () => Placement,
     stretch = (time: Micros) => time,
   ): Variation {
-    const end = this.scenario.healAt ?? this.scenario.until
+    const end = this.faultModel.context.until
     const faults = plan.faults.map((timed) => {
       if (timed.fault.type === 'call')
         return { ...timed, fault: this.stretchHold(timed.fault, stretch) }
@@ -141,11 +140,10 @@ export class Variations {
 
   /** Stretches the delays of pinned messages, as far as a guided run could have delayed them. */
   private stretchPins(plan: Plan, stretch: (time: Micros) => Micros): Plan {
-    const nodes = Object.keys(this.scenario.nodes)
+    const { links } = this.faultModel
     const stretchPin = (pin: Pin): Pin => {
-      const { deliveries, links } = this.faultModel
-      const [from, to] = [nodes.indexOf(pin.from), nodes.indexOf(pin.to)]
-      const { delay, delayMax, behaviour } = deliveries.getLimits(from, to)
+      const [from, to] = [links.nodes.indexOf(pin.from), links.nodes.indexOf(pin.to)]
+      const { delay, delayMax, behaviour } = this.faultModel.deliveries.getLimits(from, to)
       if (delay === null || links.mayBeFifo(pin)) return pin
       const range = [behaviour.latency(0), delayMax] as const
       const arrivals = pin.arrivals.map((time) =>

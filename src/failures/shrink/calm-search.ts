@@ -63,7 +63,7 @@ export class CalmSearch {
     const { scenario, original, trials, control } = this.context
     if (!hasMovableFaults(scenario) || this.stop()) return null
     const variant = createVariant(scenario)
-    if (!mayHaveGlue(scenario, variant.faultModel)) return null
+    if (!mayHaveGlue(variant.faultModel)) return null
     const failing = trials.run(this.best.plan, { recordSent: true })
     if (failing === null) return null
     const violation = failing.violations[0]!
@@ -95,19 +95,17 @@ export class CalmSearch {
     { at }: Violation,
     calmGlue: readonly GlueTraffic[],
   ): StepAim[] {
-    const { scenario, faultModel } = this.context
+    const { faultModel } = this.context
     const faults = this.best.plan.faults.filter((timed) => faultModel.isGenerated(timed))
-    const nodes = Object.keys(scenario.nodes)
+    const { links } = faultModel
     const aims = calmGlue.flatMap((glue) => {
       const { nodeKind } = glue
       const messages = sent.filter(
-        (each) => each.at <= at && scenario.nodes[each.from]!.definition.kind === nodeKind,
+        (each) => each.at <= at && faultModel.scenario.nodes[each.from]!.definition.kind === nodeKind,
       )
       const hits = [
-        ...faults.flatMap((timed) => listFaultHits(timed, messages, nodes)),
-        ...messages.flatMap((each) =>
-          listDeliveryHits(each, faultModel.links.get(each).latencyMax),
-        ),
+        ...faults.flatMap((timed) => listFaultHits(timed, messages, links.nodes)),
+        ...messages.flatMap((each) => listDeliveryHits(each, links.get(each).latencyMax)),
       ]
       const steps = listStepKinds(glue)
       return [...groupBy(hits, ([{ message }]) => nameMessage(message))].flatMap(
@@ -128,7 +126,7 @@ export class CalmSearch {
     const { scenario } = this.context
     const options = { plan, until: getFaultContext(scenario).until, recordSent: true }
     const run = attemptTrial(() => simulate({ ...scenario, holds: [] }, { ...options }))
-    return findGlue(scenario, faultModel, run?.sent ?? [])
+    return findGlue(faultModel, run?.sent ?? [])
   }
 
   /**
@@ -166,12 +164,9 @@ export class CalmSearch {
 }
 
 /** Whether a plan is that of an aimed run: a guided run that has only crashed one kind of glue node. */
-export function isAimedRun(
-  { scenario, faultModel }: ShrinkContext,
-  { plan, sent = [] }: Run,
-): boolean {
+export function isAimedRun({ faultModel }: ShrinkContext, { plan, sent = [] }: Run): boolean {
   if (parseGuidedRunNumber(plan.seed) === null) return false
-  if (!mayHaveGlue(scenario, faultModel)) return false
+  if (!mayHaveGlue(faultModel)) return false
   const targets = [
     ...plan.faults.flatMap((timed) => {
       if (!faultModel.isGenerated(timed) || !isMovable(timed.fault)) return []
@@ -179,8 +174,8 @@ export function isAimedRun(
     }),
     ...(plan.pins ?? []).map(({ from, arrivals }) => (arrivals.length === 0 ? from : null)),
   ]
-  const kinds = new Set(targets.map((id) => id && scenario.nodes[id]!.definition.kind))
-  const glue = findGlue(scenario, faultModel, sent)
+  const kinds = new Set(targets.map((id) => id && faultModel.scenario.nodes[id]!.definition.kind))
+  const glue = findGlue(faultModel, sent)
   return kinds.size === 1 && glue.some(({ nodeKind }) => kinds.has(nodeKind))
 }
 

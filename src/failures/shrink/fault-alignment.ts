@@ -91,9 +91,8 @@ export class FaultAligner {
   private measure({ until: _until, pins: _pins, ...plan }: Plan): Baseline | null {
     const { trialLog, trials, faultModel, fixedLatencies } = this.context
     return trialLog.replayOrCompute(() => {
-      const network = faultModel.links.createNetwork(
-        plan.network?.latency ?? fixedLatencies.at(-1)!,
-      )
+      const latency = plan.network?.latency ?? fixedLatencies.at(-1)!
+      const network = faultModel.links.createNetwork(latency)
       const faults = plan.faults.filter((timed) => faultModel.isScripted(timed))
       const run = trials.simulate(
         { ...plan, faults, conditions: [], network },

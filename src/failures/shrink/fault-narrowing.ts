@@ -41,14 +41,11 @@ export class FaultNarrower {
   narrowFaults(): boolean {
     const { best, context } = this
     const { plan } = best
+    const { faultModel, trialLog } = context
     if (plan.faults.length > fewEntriesMax) return false
     for (const timed of plan.faults)
-      if (
-        affectsOnlyMessages(timed.fault) &&
-        context.faultModel.isGenerated(timed) &&
-        !best.stop()
-      ) {
-        const alternatives = context.trialLog.replayOrCompute(() => this.listAlternatives(timed))
+      if (affectsOnlyMessages(timed.fault) && faultModel.isGenerated(timed) && !best.stop()) {
+        const alternatives = trialLog.replayOrCompute(() => this.listAlternatives(timed))
         alternatives.some((candidates) => this.replace(timed, candidates))
       }
     while (this.mergeHolds());
@@ -61,12 +58,8 @@ export class FaultNarrower {
     const { plan } = best
     const holds = plan.faults.flatMap((timed) => {
       const { at, fault } = timed
-      if (
-        fault.type !== 'call' ||
-        fault.action.type !== 'hold' ||
-        context.faultModel.isScripted(timed)
-      )
-        return []
+      if (fault.type !== 'call' || fault.action.type !== 'hold') return []
+      if (context.faultModel.isScripted(timed)) return []
       const { from, to, name, nth, phase, action } = fault
       const message = serialize([at, from, to, name, nth, phase, action.bodyOnly === true])
       return { timed, fault, message, action }

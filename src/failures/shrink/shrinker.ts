@@ -174,11 +174,9 @@ export class Shrinker {
    * randomness.
    */
   private tryFixedLatency(): boolean {
-    return this.context.fixedLatencies.some((latency) =>
-      this.best.accept({
-        ...this.best.plan,
-        network: this.context.faultModel.links.createNetwork(latency),
-      }),
+    const { fixedLatencies, faultModel } = this.context
+    return fixedLatencies.some((latency) =>
+      this.best.accept({ ...this.best.plan, network: faultModel.links.createNetwork(latency) }),
     )
   }
 

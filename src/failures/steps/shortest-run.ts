@@ -130,8 +130,7 @@ export class ShortestRun {
       events: Math.min(faultModel.scenario.events, this.eventsMax),
     }
     const candidate = this.attempt(() => recordSteps(scenario, plan))
-    if (candidate === null || !isBetter(candidate)) return false
-    if (faultModel.listDisallowedPins(candidate.run, this.boundsLosses).length > 0) return false
+    if (candidate === null || !isBetter(candidate) || !this.allowsPins(candidate.run)) return false
     if (breaksLinkRules(scenario, plan)) return false
     const violation = candidate.run.violations[0]!
     const after = { plan, at: violation.at }
@@ -139,6 +138,11 @@ export class ShortestRun {
     if (!control.hasSameWording(violation) || !control.allows(before, after)) return false
     this.current = candidate
     return true
+  }
+
+  /** Whether the scenario allows what the pins did in a run with `recordSent`. */
+  allowsPins(run: Run): boolean {
+    return this.faultModel.listDisallowedPins(run, this.boundsLosses).length === 0
   }
 
   /**
@@ -216,14 +220,9 @@ export class ShortestRun {
 /** Whether a message may be lost or late, if only because a link is at times slower than a server's timer. */
 function canDisturbMessages({ scenario, links, deliveries }: FaultModel, list: StepList): boolean {
   if (deliveries.canDisturbMessages || listLinkFaults(scenario).includes('loss')) return true
-  const nodes = Object.keys(scenario.nodes)
-  return list.steps
-    .filter(
-      ({ kind, node }) => kind === 'timeout' && scenario.nodes[node]?.definition.client === false,
-    )
-    .some(
-      ({ node: to, delay }) =>
-        delay > 0 &&
-        nodes.some((from) => from !== to && links.get({ from, to }).latencyMax > delay),
-    )
+  return list.steps.some(({ kind, node: to, delay }) => {
+    if (kind !== 'timeout' || delay <= 0 || scenario.nodes[to]?.definition.client !== false)
+      return false
+    return links.nodes.some((from) => from !== to && links.get({ from, to }).latencyMax > delay)
+  })
 }

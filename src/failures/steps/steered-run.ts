@@ -6,11 +6,11 @@
 // A steered run proves nothing. It yields an ordinary plan, which the caller must run and check.
 
 import type { FaultModel } from '../../search/fault-model/fault-model.ts'
+import { isMovable } from '../../search/fault-model/fault-templates.ts'
 import { appendTo, groupBy, sortBy } from '../../simulator/data/collections.ts'
 import type { TimedFault } from '../../simulator/faults/fault.ts'
 import { sortByTime } from '../../simulator/faults/generator.ts'
 import { getEndTime } from '../../simulator/faults/recovery.ts'
-import { faultTraits, getDuration } from '../../simulator/faults/traits.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import type { AnyMessage, NodeId } from '../../simulator/node/context.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
@@ -51,11 +51,9 @@ function roundUpDelay({ draw }: TrackedTimer, delay: Micros): Micros {
 }
 
 /** Whether a fault could have been generated for another time. */
-function isMovable(faultModel: FaultModel, timed: TimedFault): boolean {
-  const { fault } = timed
-  const isClockFault = fault.type === 'clockJump' || fault.type === 'clockDrift'
-  const isStandalone = faultTraits[fault.type].isStandalone && getDuration(fault) !== undefined
-  return (isClockFault || isStandalone === true) && faultModel.isGenerated(timed)
+function mayMove(faultModel: FaultModel, timed: TimedFault): boolean {
+  const isClockFault = timed.fault.type === 'clockJump' || timed.fault.type === 'clockDrift'
+  return (isClockFault || isMovable(timed.fault)) && faultModel.isGenerated(timed)
 }
 
 export class SteeredRun {
@@ -86,7 +84,7 @@ export class SteeredRun {
     this.stepsByKey = groupBy(list.steps, toStepKey)
     this.tracker = new StepTracker({ steps: list.steps, match: (input) => this.match(input) })
     const faults = plan.faults.filter(
-      (timed) => timing === 'recorded' || !isMovable(faultModel, timed),
+      (timed) => timing === 'recorded' || !mayMove(faultModel, timed),
     )
     const bounded = { ...scenario, events: Math.min(scenario.events, eventsMax) }
     this.simulation = new Simulation(bounded, {

@@ -4,7 +4,6 @@ import type { Micros } from '../../simulator/kernel/time.ts'
 import { createLatencySampler } from '../../simulator/network/latency.ts'
 import type { LinkBehaviour } from '../../simulator/network/link-behaviour.ts'
 import { listCutPairs } from '../../simulator/network/partition.ts'
-import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { FaultTemplate, FaultTemplates, OutageLimit } from './fault-templates.ts'
 import {
   getChangeTraits,
@@ -49,14 +48,12 @@ const medianDraw = 0x8000_0000
 
 /** Derives the limits of each link from a sample of the scenario's generated faults. */
 export class AllowedDeliveries {
-  private readonly scenario: Scenario
-  private readonly faults: readonly FaultTemplate[]
-  private readonly limitsPartitions: boolean
+  private readonly templates: FaultTemplates
   /** The links that some partition cuts, by `from · nodeCount + to`. */
   private cutLinks: Map<number, OutageLimit> | null = null
   private readonly limitsByLink = new Map<number, LinkLimits>()
   readonly links: LinkTable
-  private readonly nodes: string[]
+  private readonly nodes: readonly string[]
   private readonly effects: LinkEffect[]
   /** Whether the scenario's faults allow losing, delaying or duplicating chosen messages. */
   readonly canDisturbMessages: boolean
@@ -65,12 +62,10 @@ export class AllowedDeliveries {
   /** The median latency between the first and the last server in µs, at least 1. */
   readonly typicalLatency: number
 
-  constructor(scenario: Scenario, links: LinkTable, templates: FaultTemplates) {
-    const { sampled: faults, limitsPartitions } = templates
-    this.scenario = scenario
-    this.faults = faults
-    this.limitsPartitions = limitsPartitions
-    this.nodes = Object.keys(scenario.nodes)
+  constructor(links: LinkTable, templates: FaultTemplates) {
+    const { sampled: faults, limitsPartitions, context } = templates
+    this.templates = templates
+    this.nodes = links.nodes
     this.links = links
     const { network } = links
     this.effects = faults.flatMap(describeEffect)
@@ -78,8 +73,8 @@ export class AllowedDeliveries {
       ({ fault: { type } }) =>
         type === 'degrade' || type === 'delay' || (type === 'partition' && !limitsPartitions),
     )
-    const first = this.nodes.findIndex((id) => this.isServer(id))
-    const last = this.nodes.findLastIndex((id) => this.isServer(id))
+    const first = this.nodes.findIndex((id) => context.nodes.includes(id))
+    const last = this.nodes.findLastIndex((id) => context.nodes.includes(id))
     const behaviour =
       first !== last && network.crossesMachines(first, last)
         ? network.getBehaviour(first, last)
@@ -129,8 +124,9 @@ export class AllowedDeliveries {
       clogMax = Math.max(clogMax, effect.clog)
       extraDelayMax = Math.max(extraDelayMax, effect.delay)
     }
+    const mayCut = isRemote && !this.templates.limitsPartitions
     return {
-      loss: isRemote && !this.limitsPartitions ? widen(loss, this.findCutLimit(from, to)) : null,
+      loss: mayCut ? widen(loss, this.findCutLimit(from, to)) : null,
       // A chosen arrival time overrides the link's own loss, and must not revive a dead link.
       delay: isDead ? null : delay,
       canDuplicate: !isDead && canDuplicate,
@@ -140,15 +136,11 @@ export class AllowedDeliveries {
     }
   }
 
-  private isServer(id: string): boolean {
-    return !this.scenario.nodes[id]!.definition.client
-  }
-
   private findCutLimit(from: number, to: number): OutageLimit | null {
     if (this.cutLinks === null) {
       const indexes = mapToIndexes(this.nodes)
       this.cutLinks = new Map()
-      for (const { fault, limits } of this.faults)
+      for (const { fault, limits } of this.templates.sampled)
         for (const [a, b] of fault.type === 'partition'
           ? listCutPairs(fault.cut, this.nodes)
           : []) {

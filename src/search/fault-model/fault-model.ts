@@ -65,22 +65,18 @@ export class FaultModel {
   readonly hasCustomTrigger: boolean
   private readonly services: readonly ServiceFaultSettings[]
   private readonly possibleBySeed = new Map<string, PossibleFaults>()
-  /** These parts are costly, and are made when they are first needed. */
-  private readonly lazy: {
-    templates?: FaultTemplates
-    deliveries?: AllowedDeliveries
-    links?: LinkTable
-  } = {}
+  // These parts are costly, and are made when they are first needed.
+  #templates: FaultTemplates | undefined
+  #deliveries: AllowedDeliveries | undefined
+  #possibleLinks: LinkTable | undefined
 
   /** @param scenario The variant for a plan's parameters. */
   constructor(scenario: Scenario) {
     const { faults } = scenario
     this.scenario = scenario
     this.context = getFaultContext(scenario)
-    this.origins = new FaultOrigins(
-      faults.filter((source) => 'generate' in source),
-      this.context,
-    )
+    const generators = faults.filter((source) => 'generate' in source)
+    this.origins = new FaultOrigins(generators, this.context)
     this.links = new LinkTable(scenario, 'likely')
     this.workload = new WorkloadLimits(scenario)
     this.hasCustomTrigger = faults.some((source) => 'trigger' in source && !isServiceFaults(source))
@@ -89,16 +85,12 @@ export class FaultModel {
 
   /** The faults that a search may inject at times of its choice. */
   get templates(): FaultTemplates {
-    return (this.lazy.templates ??= new FaultTemplates(this.origins))
+    return (this.#templates ??= new FaultTemplates(this.origins))
   }
 
   /** What a search may do to individual messages. */
   get deliveries(): AllowedDeliveries {
-    return (this.lazy.deliveries ??= new AllowedDeliveries(
-      this.scenario,
-      this.links,
-      this.templates,
-    ))
+    return (this.#deliveries ??= new AllowedDeliveries(this.links, this.templates))
   }
 
   /**
@@ -248,7 +240,7 @@ export class FaultModel {
   }
 
   private get possibleLinks(): LinkTable {
-    return (this.lazy.links ??= new LinkTable(this.scenario, 'possible'))
+    return (this.#possibleLinks ??= new LinkTable(this.scenario, 'possible'))
   }
 
   private getPossibleFaults(seed: string): PossibleFaults {
@@ -276,12 +268,14 @@ export class FaultModel {
 
   /** The longest duration in µs of faults like this one; infinity if no range is declared. */
   private getDurationMax(example: Fault): number {
-    const { origins } = this
-    const drawn = origins.restoreOutage(example)
-    const limits = origins
-      .listGenerators(drawn)
-      .map((generator) => generator.ranges?.(drawn, origins.context).lasts?.[1] ?? Infinity)
+    const limits = this.listRanges(example).map(({ lasts }) => lasts?.[1] ?? Infinity)
     return limits.length === 0 ? Infinity : Math.max(getActionDuration(example), ...limits)
+  }
+
+  /** Lists the ranges that a fault has under each generator that may have drawn it. */
+  private listRanges(fault: Fault): Partial<Record<'lasts' | 'by', Span>>[] {
+    const drawn = this.origins.restoreOutage(fault)
+    return this.origins.listGenerators(drawn).map((it) => it.ranges?.(drawn, this.context) ?? {})
   }
 
   private allowsAction(current: CallAction, variant: CallAction): boolean {
@@ -296,18 +290,16 @@ export class FaultModel {
   private allowsTimes(current: Fault, variant: Fault): boolean {
     if (current.type === 'call' && variant.type === 'call')
       return this.allowsAction(current.action, variant.action)
-    const drawn = this.origins.restoreOutage(current)
-    const sources = this.origins.listGenerators(drawn)
+    const sources = this.listRanges(current)
     if (sources.length === 0) return true
     const getTime = (fault: object, field: string) =>
       (fault as Record<string, Micros | undefined>)[field] ?? Infinity
-    return sources.some((generator) => {
-      const ranges = generator.ranges?.(drawn, this.context) ?? {}
-      return (['lasts', 'by'] as const).every((field) => {
+    return sources.some((ranges) =>
+      (['lasts', 'by'] as const).every((field) => {
         const time = getTime(current, field)
         return isNoFurtherOut(getTime(variant, field), time, ranges[field] ?? [time, time])
-      })
-    })
+      }),
+    )
   }
 }
 

@@ -96,10 +96,11 @@ export function listDatabases({ nodes }: Scenario): string[] {
   return Object.values(nodes).flatMap(({ definition }) => definition.database?.version ?? [])
 }
 
+/** The faults that a scenario's generators were seen to draw. */
 export class FaultTemplates {
   /** By fault kind, then by the node that the fault is aimed at. */
   private readonly templates = new Map<AimedFaultKind, Map<string, FaultTemplate[]>>()
-  private readonly context: GeneratorContext
+  readonly context: GeneratorContext
   private readonly origins: FaultOrigins
   /** By generator, then by `getLimitsKey`. */
   private readonly limits = new Map<FaultGenerator, Map<string, FaultLimits>>()

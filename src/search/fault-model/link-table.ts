@@ -153,7 +153,7 @@ export class LinkTable {
   /** Whether some link has its own latency, or delivers in order at some time. */
   private readonly hasSpecialLinks: boolean
   private readonly bound: LatencyBound
-  private readonly nodes: readonly string[]
+  readonly nodes: readonly string[]
   private readonly degradations: readonly Degradation[]
   private readonly traits = new Map<number, LinkTraits>()
 

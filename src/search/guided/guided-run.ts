@@ -6,7 +6,7 @@
  * expire together. An aimed run has none of these, and hits one kind of step of a composed system.
  *
  * Invariants: every decision comes from one random stream, so the run depends only on its seed; no
- * tactic exceeds `FaultModel`; faults end and late messages arrive by the time at which the
+ * tactic exceeds the `FaultModel`; faults end and late messages arrive by the time at which the
  * scenario ends all faults (`healAt`), after which the run continues undisturbed; and `toPlan`
  * lists every decision, so it replays without this class.
  */
@@ -120,16 +120,11 @@ export class GuidedRun {
       errors.record(drawStrategy)(kind, random, faultModel, Math.min(end, horizon)),
     )
     const nodes = Object.keys(scenario.nodes)
+    const background = strategy.keepsBackgroundFaults ? outages : undefined
     this.strategy = strategy
     this.timers = new AlignedTimers(random, end, isRecorded)
     const simulation = new Simulation(scenario, {
-      plan:
-        base ??
-        createGuidedBasePlan(
-          faultModel,
-          seed,
-          strategy.keepsBackgroundFaults ? outages : undefined,
-        ),
+      plan: base ?? createGuidedBasePlan(faultModel, seed, background),
       // The policy that decides how each message is delivered.
       fates: {
         next: errors.record((base?.network ? this.onFixedSend : this.onSend).bind(this)),

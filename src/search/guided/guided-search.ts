@@ -79,7 +79,7 @@ export class GuidedSearch {
     const { scenario, faultModel } = this.getVariant(profileSeed)
     if (!hasMovableFaults(scenario)) return { turns: ['mixed'] }
     const until = Math.min(this.until ?? scenario.until, faultModel.context.until)
-    const traffic = profileTraffic(scenario, faultModel, { until })
+    const traffic = profileTraffic(faultModel, { until })
     return { turns: listTurns(faultModel, traffic, isSuite(scenario)), horizon: traffic.horizon }
   }
 

@@ -11,7 +11,6 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Call, isLocal } from '../../simulator/trace/calls/call.ts'
 import { FaultModel } from '../fault-model/fault-model.ts'
 import type { AimedFaultKind } from '../fault-model/fault-templates.ts'
-import { LinkTable } from '../fault-model/link-table.ts'
 
 /** The nearest fault of `chaos()` to each kind that affects a node. */
 const nodeFaultKinds: Partial<Record<FailureMode['kind'], AimedFaultKind>> = {
@@ -25,15 +24,13 @@ const nodeFaultKinds: Partial<Record<FailureMode['kind'], AimedFaultKind>> = {
 export class ChaosActions implements CallFaultModel {
   readonly gap: Micros
   private readonly faultModel: FaultModel
-  /** Unlike that of `faultModel`, it knows the prescribed faults. */
-  private readonly links: LinkTable
   /** When all faults must have ended, in µs. */
   private readonly end: Micros
   private readonly fileWriters = new Set<string>()
 
   constructor(scenario: Scenario, generator: FaultGenerator) {
-    this.faultModel = new FaultModel({ ...scenario, faults: [generator] })
-    this.links = new LinkTable(scenario, 'likely')
+    const listed = scenario.faults.filter((source) => 'fault' in source)
+    this.faultModel = new FaultModel({ ...scenario, faults: [generator, ...listed] })
     this.gap = this.faultModel.templates.sampled[0]?.limits.outage.recoveryTime ?? 0
     // Without `healAt`, the second half of the run is left for recovery.
     this.end = scenario.healAt ?? Math.floor(scenario.until / 2)
@@ -68,11 +65,9 @@ export class ChaosActions implements CallFaultModel {
     timeLeft: Micros,
   ): CallAction | null {
     const [from, to] = phase === 'request' ? [call.from, call.to] : [call.to, call.from]
-    const changes = this.links.listChangesAt({ from, to }, call[phase]!.at)
-    const { loss, delay, delayMax } = this.faultModel.deliveries.getLimitsUnder(
-      { from, to },
-      changes,
-    )
+    const { links, deliveries } = this.faultModel
+    const changes = links.listChangesAt({ from, to }, call[phase]!.at)
+    const { loss, delay, delayMax } = deliveries.getLimitsUnder({ from, to }, changes)
     // On a connection, loss only delays a message until it is retransmitted.
     const isOnConnection = call.connection !== ''
     if (kind === 'drop') return loss === null || isOnConnection ? null : { type: 'drop' }

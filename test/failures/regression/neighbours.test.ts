@@ -53,7 +53,7 @@ it.each([
     const [run] = await runOnce(pay([5], true), { faults: [serviceFaults({ kinds: [kind] })] })
     const scenario = findScenario(run)!
     const plan = { ...run.plan, faults: [{ at: 1, fault: crash('ledger', { lasts: ms(1) }) }] }
-    const neighbours = listNeighbours(scenario, new FaultModel(scenario), plan)
+    const neighbours = listNeighbours(new FaultModel(scenario), plan)
     expect(neighbours.map(({ faults }) => faults[0].fault.losesUnsynced)).toEqual(losses)
   },
 )

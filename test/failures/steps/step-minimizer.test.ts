@@ -22,6 +22,7 @@ import { consensusSuite } from 'lightcone/conformance'
 import { describe, expect, it } from 'vitest'
 import { recordSteps } from '../../../src/failures/steps/record-steps.ts'
 import { listSmallerSizes } from '../../../src/failures/steps/smaller-inputs.ts'
+import { listDisturbed } from '../../../src/failures/steps/steered-network.ts'
 import { minimizeSteps } from '../../../src/failures/steps/step-minimizer.ts'
 import { FaultModel } from '../../../src/search/fault-model/fault-model.ts'
 import { createAlarm, createBank, createRounds, findFailures, fixedPlan } from './scenarios.ts'
@@ -132,7 +133,10 @@ describe('the limits of steering', () => {
   const allows = (positions, arrivals) => {
     const pins = positions.map((nth) => ({ from: 'n1', to: 'n2', nth, arrivals }))
     const plan = { ...calmPlan, network: { latency: ms(1), pins } }
-    return new FaultModel(world).allowsPins(simulate(world, { plan, recordSent: true }))
+    return (
+      new FaultModel(world).listDisallowedPins(simulate(world, { plan, recordSent: true }))
+        .length === 0
+    )
   }
 
   it('ignore the steps of nodes that a smaller variant lacks', () => {
@@ -140,7 +144,7 @@ describe('the limits of steering', () => {
       (step) => ({ ...step, from: 'n9' }),
     )
     expect(steps).not.toEqual([])
-    expect(new FaultModel(world).listDisturbed({ steps, losses: [] }).size).toBe(0)
+    expect(listDisturbed(new FaultModel(world), { steps, losses: [] }).size).toBe(0)
   })
 
   it('allow a loss that a partition could cause', () => {
@@ -169,7 +173,7 @@ it.each([
     [[], [ms(90)]].map((arrivals) => {
       const network = { latency: ms(1), pins: [{ from, to: 'n3', nth, arrivals }] }
       const run = simulate(world, { plan: { ...calmPlan, network }, recordSent: true })
-      return new FaultModel(world).allowsPins(run)
+      return new FaultModel(world).listDisallowedPins(run).length === 0
     })
   expect(allows('n1', 1)).toEqual(expected)
   expect([...allows('n1', 5), ...allows('n2', 1)]).not.toContain(true)

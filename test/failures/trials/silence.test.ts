@@ -51,10 +51,12 @@ describe('cutting off one server', () => {
     const world = createFailover({ hasWitness: true, isFixed: true }, { ...lossy, faults })
     const plan = { ...fixedPlan, faults: [cut] }
     const work = { cost: 0, trials: 0 }
-    const { limits } = new ShortestRun(world, recordSteps(world, plan), plan, work, true)
+    const shortest = new ShortestRun(world, recordSteps(world, plan), plan, work, true)
     const allows = (...positions) => {
       const lost = { ...fixedPlan, network: pinLosses('a', 'b', ...positions) }
-      return limits.allowsPins(simulate({ ...world, holds: [] }, { plan: lost, recordSent: true }))
+      return shortest.allowsPins(
+        simulate({ ...world, holds: [] }, { plan: lost, recordSent: true }),
+      )
     }
     expect([allows(1, 2, 3, 4), allows(1, 2, 3, 4, 5, 6, 7, 8)]).toEqual([true, false])
   })

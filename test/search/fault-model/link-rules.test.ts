@@ -50,10 +50,10 @@ describe.for(cells)('%s, set by %s,', ([name, way]) => {
 
   test('holds near a saved failure', { tags: 'slow' }, () => {
     const subject = createScenario(name, way)
-    const { deliveries } = new FaultModel(subject)
+    const faultModel = new FaultModel(subject)
     const search = new GuidedSearch(subject)
     const plans = runNumbers
-      .map((number) => restrictPins(subject, search.recordPlan(number, {}), deliveries))
+      .map((number) => restrictPins(faultModel, search.recordPlan(number, {})))
       .sort((a, b) => (b.pins?.length ?? 0) - (a.pins?.length ?? 0))
     for (const plan of plans.slice(0, 4))
       expect(

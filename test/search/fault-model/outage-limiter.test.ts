@@ -68,7 +68,7 @@ test.for([
 })
 
 test('an outage ends only after the recovery time, and may not grow into a later one', () => {
-  const limiter = new OutageLimiter(['a', 'b'], null, true)
+  const limiter = new OutageLimiter({ nodes: { a: {}, b: {} } }, null, false)
   const limit = { durationMax: 100, recoveryTime: 10 }
   limiter.addFault(pause('a'), 0, 60, limit)
   limiter.addFault(crash('a'), 200, 90, limit)
@@ -79,7 +79,7 @@ test('an outage ends only after the recovery time, and may not grow into a later
 test('outages give the same limits in whichever order they are added', () => {
   const limit = { durationMax: 100, recoveryTime: 10 }
   const listLimits = (starts: number[]) => {
-    const outages = new OutageLimiter(['n1'], null as never, true)
+    const outages = new OutageLimiter({ nodes: { n1: {} } } as never, null as never, false)
     for (const at of starts) outages.addFault(crash('n1'), at, 20, limit)
     return [75, 150, 325].map((at) => outages.getDurationMax(crash('n1'), at, limit))
   }

@@ -115,7 +115,11 @@ function createScheduler(faults) {
   const context = {
     simulation: new Simulation(subject, { plan: createGuidedBasePlan(faultModel, 'game 1') }),
     faultModel,
-    outages: new OutageLimiter(Object.keys(subject.nodes), faultModel.deliveries, false),
+    outages: new OutageLimiter(
+      { ...subject, unboundedOutages: true },
+      faultModel.deliveries,
+      false,
+    ),
     random: new Random('game 1'),
     end: subject.until,
   }
@@ -193,7 +197,7 @@ describe('with a generator for each group of nodes', () => {
       ms(100),
       ms(200),
     ])
-    const limit = new FaultModel(createScenario(faults)).findOutageLimit(
+    const limit = new FaultModel(createScenario(faults)).templates.findOutageLimit(
       crash('n1', { lasts: ms(50) }),
     )
     expect(limit.durationMax).toBe(ms(100))

@@ -8,7 +8,6 @@ import type { AnyMessage } from '../../../simulator/node/context.ts'
 import type { NodeDefinition } from '../../../simulator/node/definition.ts'
 import { mayHaveReplicas } from '../../../simulator/node/service.ts'
 import { isSuite } from '../../../simulator/simulation/scenario/rough-runs.ts'
-import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
 import type { SentMessage } from '../../../simulator/simulation/transport/pinned-network.ts'
 import type { FaultModel } from '../../fault-model/fault-model.ts'
 
@@ -44,8 +43,9 @@ const word = /^[A-Za-z][A-Za-z_.:-]+$/
  * Whether the system has handlers or generators of several kinds, and the user has written one.
  * Real code has systematic runs instead, and a suite has too few guided runs to spare.
  */
-export function mayHaveGlue(scenario: Scenario, faultModel: FaultModel): boolean {
-  const definitions = [...findSystemNodes(scenario, faultModel).values()]
+export function mayHaveGlue(faultModel: FaultModel): boolean {
+  const { scenario } = faultModel
+  const definitions = [...findSystemNodes(faultModel).values()]
   return (
     new Set(definitions.map(({ kind }) => kind)).size > 1 &&
     definitions.some(({ isUserKind }) => isUserKind) &&
@@ -59,13 +59,9 @@ export function mayHaveGlue(scenario: Scenario, faultModel: FaultModel): boolean
  * its own kind. Any other is glue, provided that there is a group. The kind with the fewest messages
  * comes first.
  */
-export function findGlue(
-  scenario: Scenario,
-  faultModel: FaultModel,
-  sent: readonly SentMessage[],
-): GlueTraffic[] {
-  const system = findSystemNodes(scenario, faultModel)
-  const getKind = (id: string) => scenario.nodes[id]!.definition.kind
+export function findGlue(faultModel: FaultModel, sent: readonly SentMessage[]): GlueTraffic[] {
+  const system = findSystemNodes(faultModel)
+  const getKind = (id: string) => faultModel.scenario.nodes[id]!.definition.kind
   const ofSystem = sent.filter(({ from, to }) => from !== to && system.has(from))
   const kinds = [...groupBy(ofSystem, ({ from }) => getKind(from))].map(([nodeKind, messages]) => {
     const isLog = mayHaveReplicas(system.get(messages[0]!.from)!)
@@ -83,10 +79,10 @@ export function findGlue(
 }
 
 /** The servers, and the user's clients that may crash, such as one that drives a transaction. */
-function findSystemNodes({ nodes }: Scenario, faultModel: FaultModel): Map<string, NodeDefinition> {
-  const mayCrash = faultModel.templates.listTargets('crash')
+function findSystemNodes({ scenario, templates }: FaultModel): Map<string, NodeDefinition> {
+  const mayCrash = templates.listTargets('crash')
   return new Map(
-    Object.entries(nodes)
+    Object.entries(scenario.nodes)
       .map(([id, { definition }]) => [id, definition] as const)
       .filter(([id, { client, isUserKind }]) => !client || (isUserKind && mayCrash.includes(id))),
   )

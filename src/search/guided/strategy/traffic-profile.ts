@@ -41,11 +41,8 @@ const glueProfileRuns = 4
 const bodyExtension = seconds(2)
 
 /** Executes one run without generated crashes and network faults, up to `until` (in µs). */
-export function profileTraffic(
-  scenario: Scenario,
-  faultModel: FaultModel,
-  options: ProfileOptions,
-): TrafficProfile {
+export function profileTraffic(faultModel: FaultModel, options: ProfileOptions): TrafficProfile {
+  const { scenario } = faultModel
   let hasDatagrams = false
   let lastSentAt = 0
   const recordSend = () => {
@@ -78,16 +75,13 @@ export function profileTraffic(
     settlesEarly: lastSentAt < (horizon === undefined ? options.until / 8 : horizon / 2),
     broadcasts: [...observer.broadcasts],
     announcements: observer.listAnnouncements(),
-    glueSteps: mayHaveGlue(scenario, faultModel) ? profileGlue(scenario, faultModel, options) : [],
+    glueSteps: mayHaveGlue(faultModel) ? profileGlue(faultModel, options) : [],
   }
 }
 
 /** Counts the steps of the glue in several runs, as a mean for one. */
-function profileGlue(
-  scenario: Scenario,
-  faultModel: FaultModel,
-  options: ProfileOptions,
-): StepKind[] {
+function profileGlue(faultModel: FaultModel, options: ProfileOptions): StepKind[] {
+  const { scenario, templates } = faultModel
   const base = createGuidedBasePlan(faultModel, profileSeed)
   const sent = Array.from({ length: glueProfileRuns }, (_, number) => {
     const plan = redrawWorkload(scenario, base, `${profileSeed} ${number}`)
@@ -97,9 +91,9 @@ function profileGlue(
     ).sent!
   }).flat()
   const mayCrash = new Set(
-    faultModel.templates.listTargets('crash').map((id) => scenario.nodes[id]!.definition.kind),
+    templates.listTargets('crash').map((id) => scenario.nodes[id]!.definition.kind),
   )
-  return findGlue(scenario, faultModel, sent)
+  return findGlue(faultModel, sent)
     .filter(({ nodeKind, needsAim }) => needsAim && mayCrash.has(nodeKind))
     .flatMap(listStepKinds)
     .map((step) => ({ ...step, count: Math.ceil(step.count / glueProfileRuns) }))

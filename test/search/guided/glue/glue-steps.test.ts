@@ -21,7 +21,7 @@ import { createJobQueue } from './polling-workers.ts'
 const timing = { every: ms(200), downFor: [ms(1), ms(50)] }
 
 const profile = (subject: Scenario) =>
-  profileTraffic(subject, new FaultModel(subject), { until: subject.until })
+  profileTraffic(new FaultModel(subject), { until: subject.until })
 
 it.each([
   [{ type: 'ack', transaction: 'first' }, 'ack'],
@@ -39,18 +39,18 @@ it('takes the kinds of server that talk mostly to other kinds for glue, if there
   const subject = createMovedCounter({ faults: [] })
   const allowed = new FaultModel(subject)
   const { sent } = simulate(subject, { seed: 1, recordSent: true })
-  expect(findGlue(subject, allowed, sent)).toMatchObject([{ nodeKind: 'mover', needsAim: true }])
+  expect(findGlue(allowed, sent)).toMatchObject([{ nodeKind: 'mover', needsAim: true }])
   const withHeartbeats = (count: number) =>
     sent.filter(({ message, nth }) => message.type !== 'heartbeat' || nth <= count)
-  expect(findGlue(subject, allowed, withHeartbeats(8))).toMatchObject([
+  expect(findGlue(allowed, withHeartbeats(8))).toMatchObject([
     { nodeKind: 'mover', needsAim: false },
   ])
-  expect(findGlue(subject, allowed, withHeartbeats(0))).toEqual([])
+  expect(findGlue(allowed, withHeartbeats(0))).toEqual([])
 })
 
 it('looks for glue only if the user has written a kind of server', () => {
-  expect(mayHaveGlue(kafka, new FaultModel(kafka))).toBe(true)
-  expect(mayHaveGlue(leases, new FaultModel(leases))).toBe(false)
+  expect(mayHaveGlue(new FaultModel(kafka))).toBe(true)
+  expect(mayHaveGlue(new FaultModel(leases))).toBe(false)
 })
 
 it('profiles the steps of the glue that may crash', () => {
@@ -67,7 +67,7 @@ it('profiles the steps of the glue that may crash', () => {
 })
 
 it('leaves glue that sends a quarter of all messages to the other strategies', () => {
-  expect(mayHaveGlue(isr, new FaultModel(isr))).toBe(true)
+  expect(mayHaveGlue(new FaultModel(isr))).toBe(true)
   expect(profile({ ...isr, until: isr.healAt ?? isr.until }).glueSteps).toEqual([])
 })
 
@@ -88,7 +88,7 @@ it('takes no client for glue that cannot crash, or that is shipped', () => {
   for (const subject of [spared, shipped]) {
     const { sent } = simulate({ ...subject, faults: [] }, { seed: 1, recordSent: true })
     expect(sent.map(({ from }) => from)).toContain('worker')
-    expect(findGlue(subject, new FaultModel(subject), sent)).toEqual([])
+    expect(findGlue(new FaultModel(subject), sent)).toEqual([])
   }
 })
 

@@ -34,7 +34,7 @@ function listNames(faults, options = {}) {
   const nodes = cluster(servers, greeter({ repeats }))
   const testScenario = scenario({ title: 'Greetings', nodes, network, faults, until: seconds(1) })
   const faultModel = new FaultModel(testScenario)
-  const traffic = profileTraffic(testScenario, faultModel, { until: seconds(1) })
+  const traffic = profileTraffic(faultModel, { until: seconds(1) })
   return listTurns(faultModel, { ...traffic, horizon }, isSuite).map((kind) =>
     kind === 'mixed' ? kind : kind.name,
   )
@@ -79,7 +79,7 @@ it('combines the tactics of several strategies, except those that exclude each o
   const until = seconds(1)
   const subject = scenario({ title: 'Greetings', nodes, faults: [chaos()], until })
   const faultModel = new FaultModel(subject)
-  const turns = listTurns(faultModel, profileTraffic(subject, faultModel, { until }))
+  const turns = listTurns(faultModel, profileTraffic(faultModel, { until }))
   const combine = turns.find(({ name }) => name === 'combine')
   const phases = Array.from(
     { length: 200 },
@@ -99,8 +99,7 @@ it('partitions no rounds if the budget counts partitions', () => {
 })
 
 it('takes a decision for an announcement, but neither a request nor a heartbeat', () => {
-  const profile = (subject) =>
-    profileTraffic(subject, new FaultModel(subject), { until: seconds(1) })
+  const profile = (subject) => profileTraffic(new FaultModel(subject), { until: seconds(1) })
   expect(profile(zyzzyva).announcements).toEqual(['decided'])
   const nodes = cluster(3, greeter({ repeats: true }))
   expect(profile(scenario({ title: 'Heartbeats', nodes, until: seconds(1) }))).toMatchObject({

@@ -28,7 +28,7 @@ it.each([
   async ({ busy, endsFaults, settlesEarly }) => {
     const body = pingFor(seconds(busy), endsFaults)
     const profile = await withScenario({ faults: [chaos()] }, body, ({ scenario }) =>
-      profileTraffic(scenario, new FaultModel(scenario), { until: scenario.until }),
+      profileTraffic(new FaultModel(scenario), { until: scenario.until }),
     )
     expect(profile).toMatchObject({ horizon: seconds(busy + 2), settlesEarly })
   },
