@@ -21,6 +21,7 @@ import { listDisturbed } from '../steps/steered-network.ts'
 import { SteeredRun, type SteeringOptions } from '../steps/steered-run.ts'
 import { isExpressibleAsSteps, type StepList, type StepName, supportsSteps } from '../steps/step.ts'
 import { SilenceTest } from '../trials/silence.ts'
+import { skipLatePins } from './skipped-faults.ts'
 import { findRenaming, measureProgress, type Progress } from './step-progress.ts'
 
 /** A longer run is saved without its steps. */
@@ -149,6 +150,8 @@ export class StepReplay {
       this.progress = { count: Infinity, isConclusive: false, reason }
       return null
     }
+    // A correction may have moved a pin past the end of the faults.
+    if (corrected !== plan && skipLatePins(scenario, run) !== null) return null
     const bounds = { eventLimit: eventsMax }
     const silence = new SilenceTest(scenario, corrected, run.violations[0]!, bounds)
     if (!hasAddedLosses || !silence.failsBySilence()) return run

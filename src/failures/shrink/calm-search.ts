@@ -97,11 +97,11 @@ export class CalmSearch {
   ): StepAim[] {
     const { faultModel } = this.context
     const faults = this.best.plan.faults.filter((timed) => faultModel.isGenerated(timed))
-    const { links } = faultModel
+    const { scenario, links } = faultModel
     const aims = calmGlue.flatMap((glue) => {
       const { nodeKind } = glue
       const messages = sent.filter(
-        (each) => each.at <= at && faultModel.scenario.nodes[each.from]!.definition.kind === nodeKind,
+        (each) => each.at <= at && scenario.nodes[each.from]!.definition.kind === nodeKind,
       )
       const hits = [
         ...faults.flatMap((timed) => listFaultHits(timed, messages, links.nodes)),

@@ -25,7 +25,8 @@ import {
   type LinkGuarantee,
   listLinkRules,
 } from './link-rules.ts'
-import { hasOwnRules, isPrescribed, type LinkChange, type Route } from './link-table.ts'
+import { getFaultsEnd, restrictPin } from './late-pins.ts'
+import { hasOwnRules, isPrescribed, type LinkChange, LinkTable, type Route } from './link-table.ts'
 
 /** A link at the moment at which a message is sent. Times are in µs. */
 export interface LinkState {
@@ -90,6 +91,7 @@ export class CorrectedRun {
   private readonly departures = new Map<number, Micros>()
   /** By `formatPinKey`; `null` for a pin that is removed. */
   private readonly corrections = new Map<string, Pin | null>()
+  private links: LinkTable | undefined
 
   /** @param scenario The variant for the plan's parameters. */
   constructor(scenario: Scenario, plan: Plan, { adapt, ...options }: CorrectionOptions) {
@@ -145,12 +147,14 @@ export class CorrectedRun {
     const nth = this.counts.next(from, to)
     const decision = this.policy?.next(from, to, message, call) ?? null
     const isIgnored = this.plan.network === undefined && this.faultsStoppedAt !== null
-    if (isIgnored || !this.isOnLink(from, to) || decision?.arrivals.length === 0) return decision
+    if (isIgnored || !this.isOnLink(from, to)) return decision
     const route = { from: nodes[from]!, to: nodes[to]! }
+    const key = { ...route, nth }
+    let allowed: DeliveryDecision | null = decision && this.restrictMovedPin({ ...key, ...decision })
+    if (allowed?.arrivals.length === 0) return decision
     const guarantee = this.getGuarantee(from, to, message)
     const changes = this.listPrescribedChanges(from, to)
     const wait = this.getDepartureDelay(from, to, guarantee)
-    let allowed = decision
     if (allowed !== null && this.adapt && (changes.length > 0 || wait > 0))
       allowed = this.adapt(allowed, { route, sentAt: now, changes, wait })
     // A link does not queue a message that it would have lost, even if a pin delivers it.
@@ -160,9 +164,16 @@ export class CorrectedRun {
     if (equal(allowed?.arrivals, decision?.arrivals) && allowed?.damage === decision?.damage)
       return decision
     this.hasBrokenRule = true
-    const key = { ...route, nth }
     this.corrections.set(formatPinKey(key), allowed && { ...key, ...allowed })
     return allowed
+  }
+
+  /** A correction may have moved a pin past `healAt`. The callers check a pinned network for that. */
+  private restrictMovedPin(pin: Pin): Pin | null {
+    const { scenario, now } = this.simulation
+    if (this.corrections.size === 0 || scenario.healAt === null || this.plan.network) return pin
+    this.links ??= new LinkTable(scenario, 'possible')
+    return restrictPin(pin, this.links.getAt(pin, now), now, getFaultsEnd(scenario, scenario.healAt))
   }
 
   private checkConnection(from: number, to: number, message: AnyMessage): void {

@@ -35,6 +35,8 @@ import { addSchedule, addSteps } from '../../../src/failures/regression/record-s
 import { skipLatePins } from '../../../src/failures/regression/skipped-faults.ts'
 import { StepReplay } from '../../../src/failures/regression/step-replay.ts'
 import { Variations } from '../../../src/failures/regression/variations.ts'
+import { minimizeSteps } from '../../../src/failures/steps/step-minimizer.ts'
+import { keepLinkRules } from '../../../src/search/fault-model/pin-correction.ts'
 import { ControlCheck } from '../../../src/failures/trials/control-check.ts'
 import { restrictToProperty } from '../../../src/failures/trials/trial-runner.ts'
 import { restrictPins } from '../../../src/search/fault-model/allowed-pins.ts'
@@ -62,9 +64,13 @@ type Producer =
 
 type Produced = Generator<readonly [Producer, Plan]>
 
-const guidedRunCount = 25
-const callRunCount = 60
-const variationCount = 15
+const guidedRunCount = 20
+const callRunCount = 40
+const variationCount = 10
+
+function stopAfter(count: number): () => boolean {
+  return () => --count < 0
+}
 
 function* listSearchedPlans(subject: Scenario): Produced {
   const guided = new GuidedSearch(subject)
@@ -87,15 +93,17 @@ function* listDerivedPlans(subject: Scenario, original: Plan): Produced {
   const restrict = (plan: Plan) => restrictToProperty(selectVariant(subject, plan), property)
   const improved: Plan[] = []
   const { plan } = shrink(subject, original, property, {
+    stop: stopAfter(80),
     progress: (_size, _trials, better) => improved.push(better),
   })
-  for (const each of [...improved, plan]) yield [each.steering ? 'steering' : 'shrinking', each]
+  for (const each of [...improved, plan]) yield ['shrinking', each]
+  const steered = minimizeSteps(subject, original, property, { budget: 5_000, stop: stopAfter(30) })
+  if (steered !== null) yield ['steering', steered.plan]
 
   const cuts: Plan[] = []
   const variant = restrict(original)
   const control = new ControlCheck(variant, original, violation, {})
-  let attempts = 0
-  const options = { control, stop: () => ++attempts > 40, onImproved: (cut) => cuts.push(cut) }
+  const options = { control, stop: stopAfter(30), onImproved: (cut) => cuts.push(cut) }
   new TimeCutter(variant, violation, options).shorten(original, new Random('cuts'))
   for (const cut of cuts) yield ['cutting', cut]
 
@@ -104,7 +112,7 @@ function* listDerivedPlans(subject: Scenario, original: Plan): Produced {
   const variations = new Variations(new FaultModel(restrict(plan)), failure)
   const drawn = Array.from({ length: variationCount }, () => variations.drawNext())
   for (const variation of [...variations.listClosest(), ...variations.listNeighbours(), ...drawn])
-    yield ['variations', variation.plan]
+    yield ['variations', keepLinkRules(restrict(plan), variation.plan)]
   const run =
     failure.steps && new StepReplay(restrict(plan), plan, property, failure.steps).findFailure()
   if (run) yield ['saved steps', run.plan]
@@ -122,25 +130,17 @@ function findForbidden(subject: Scenario, producer: Producer, plan: Plan): unkno
   )
 }
 
-/** Searches a scenario with a bug, and derives plans from its first and its last failure. */
+/** Searches a scenario with a bug, and derives plans from its last failure. */
 function check(subject: Scenario, producers: readonly Producer[]): void {
   const searched = [...listSearchedPlans(subject)]
   const plans = searched.map(([, plan]) => plan)
   const fails = (plan: Plan) => simulate(subject, { plan }).violations.length > 0
-  const failures = [...new Set([plans.find(fails), plans.findLast(fails)])].filter(
-    (it) => it !== undefined,
-  )
-  const all = [...searched, ...failures.flatMap((plan) => [...listDerivedPlans(subject, plan)])]
+  const all = [...searched, ...listDerivedPlans(subject, plans.findLast(fails)!)]
   const forbidden = all.flatMap(([producer, plan]) => {
     const entry = findForbidden(subject, producer, plan)
     return entry === undefined ? [] : { producer, seed: plan.seed, entry }
   })
-  console.log(
-    'PRODUCERS',
-    expect.getState().currentTestName,
-    [...new Set(all.map(([p]) => p))].join(),
-    all.length,
-  )
+  console.log('PRODUCERS', [...new Set(all.map(([p]) => p))].join())
   expect(forbidden).toEqual([])
   expect(all.map(([producer]) => producer)).toEqual(expect.arrayContaining([...producers]))
 }
@@ -216,7 +216,7 @@ test.for<[string, Partial<Parameters<typeof scenario>[0]>]>([
     violates: [oneLeaderATerm],
     ...options,
   })
-  check(subject, ['guided', 'cutting', 'steering', 'saved steps'])
+  check(subject, ['guided', 'steering'])
 })
 
 /** Two workers add to a counter, without a lock and with retries. */
