@@ -12,7 +12,8 @@ import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts
  * its faults whatever the scenario declares now.
  */
 export function findDisallowedFault(scenario: Scenario, plan: Plan): string | undefined {
-  const faultModel = new FaultModel(selectVariant(scenario, plan))
+  const variant = selectVariant(scenario, plan)
+  const faultModel = new FaultModel(variant)
   const timed = plan.faults.find((each) => faultModel.judgeFault(each, plan.seed) === 'forbidden')
   if (timed !== undefined) return describeFault(timed.fault)
   const isForbidden = (pin: Pin) => faultModel.judgePin(pin, plan.seed) === 'forbidden'
@@ -24,6 +25,8 @@ export function findDisallowedFault(scenario: Scenario, plan: Plan): string | un
     const isLate = isForbidden({ ...pin, arrivals: [delay] })
     return isLate ? `delay ${message} by ${formatTime(delay)}` : `duplicate ${message}`
   }
-  if (faultModel.hasCustomTrigger || !breaksLinkRules(faultModel.scenario, plan)) return undefined
+  // A shrunk plan keeps the rules only until its failure, so the run must end at an expected one too.
+  const untilFailure = { ...variant, holds: [...variant.holds, ...variant.violates], violates: [] }
+  if (faultModel.hasCustomTrigger || !breaksLinkRules(untilFailure, plan)) return undefined
   return 'deliver a message that its link would lose, corrupt or deliver later'
 }

@@ -19,13 +19,13 @@ import {
   LinkMessageCounter,
   type Pin,
 } from '../../simulator/simulation/transport/pinned-network.ts'
+import { getFaultsEnd, restrictPin } from './late-pins.ts'
 import {
   getGuarantee,
   intersectGuarantees,
   type LinkGuarantee,
   listLinkRules,
 } from './link-rules.ts'
-import { getFaultsEnd, restrictPin } from './late-pins.ts'
 import { hasOwnRules, isPrescribed, type LinkChange, LinkTable, type Route } from './link-table.ts'
 
 /** A link at the moment at which a message is sent. Times are in µs. */
@@ -150,7 +150,8 @@ export class CorrectedRun {
     if (isIgnored || !this.isOnLink(from, to)) return decision
     const route = { from: nodes[from]!, to: nodes[to]! }
     const key = { ...route, nth }
-    let allowed: DeliveryDecision | null = decision && this.restrictMovedPin({ ...key, ...decision })
+    let allowed: DeliveryDecision | null =
+      decision && this.restrictMovedPin({ ...key, ...decision })
     if (allowed?.arrivals.length === 0) return decision
     const guarantee = this.getGuarantee(from, to, message)
     const changes = this.listPrescribedChanges(from, to)
@@ -173,7 +174,12 @@ export class CorrectedRun {
     const { scenario, now } = this.simulation
     if (this.corrections.size === 0 || scenario.healAt === null || this.plan.network) return pin
     this.links ??= new LinkTable(scenario, 'possible')
-    return restrictPin(pin, this.links.getAt(pin, now), now, getFaultsEnd(scenario, scenario.healAt))
+    return restrictPin(
+      pin,
+      this.links.getAt(pin, now),
+      now,
+      getFaultsEnd(scenario, scenario.healAt),
+    )
   }
 
   private checkConnection(from: number, to: number, message: AnyMessage): void {

@@ -28,6 +28,8 @@ import {
 } from 'lightcone'
 import type { Sim } from 'lightcone/inline'
 import { expect, test } from 'vitest'
+import ignoresValues from '../../../scenarios/paxos/bugs/ignores-accepted-values.ts'
+import noSessions from '../../../scenarios/raft/bugs/no-sessions.ts'
 import { TimeCutter } from '../../../src/failures/cuts/time-cutter.ts'
 import { createFailureRecord } from '../../../src/failures/recording/create-failure-record.ts'
 import { findDisallowedFault } from '../../../src/failures/regression/disallowed-fault.ts'
@@ -35,12 +37,11 @@ import { addSchedule, addSteps } from '../../../src/failures/regression/record-s
 import { skipLatePins } from '../../../src/failures/regression/skipped-faults.ts'
 import { StepReplay } from '../../../src/failures/regression/step-replay.ts'
 import { Variations } from '../../../src/failures/regression/variations.ts'
-import { minimizeSteps } from '../../../src/failures/steps/step-minimizer.ts'
-import { keepLinkRules } from '../../../src/search/fault-model/pin-correction.ts'
 import { ControlCheck } from '../../../src/failures/trials/control-check.ts'
 import { restrictToProperty } from '../../../src/failures/trials/trial-runner.ts'
 import { restrictPins } from '../../../src/search/fault-model/allowed-pins.ts'
 import { FaultModel } from '../../../src/search/fault-model/fault-model.ts'
+import { keepLinkRules } from '../../../src/search/fault-model/pin-correction.ts'
 import { GuidedSearch } from '../../../src/search/guided/guided-search.ts'
 import { hasRaceRuns, RaceRuns } from '../../../src/search/races/race-runs.ts'
 import {
@@ -92,13 +93,13 @@ function* listDerivedPlans(subject: Scenario, original: Plan): Produced {
   const { property } = violation
   const restrict = (plan: Plan) => restrictToProperty(selectVariant(subject, plan), property)
   const improved: Plan[] = []
-  const { plan } = shrink(subject, original, property, {
+  const { plan, steering } = shrink(subject, original, property, {
     stop: stopAfter(80),
+    stopSteering: stopAfter(80),
     progress: (_size, _trials, better) => improved.push(better),
   })
-  for (const each of [...improved, plan]) yield ['shrinking', each]
-  const steered = minimizeSteps(subject, original, property, { budget: 5_000, stop: stopAfter(30) })
-  if (steered !== null) yield ['steering', steered.plan]
+  for (const each of improved) yield ['shrinking', each]
+  yield [steering ? 'steering' : 'shrinking', plan]
 
   const cuts: Plan[] = []
   const variant = restrict(original)
@@ -140,7 +141,6 @@ function check(subject: Scenario, producers: readonly Producer[]): void {
     const entry = findForbidden(subject, producer, plan)
     return entry === undefined ? [] : { producer, seed: plan.seed, entry }
   })
-  console.log('PRODUCERS', [...new Set(all.map(([p]) => p))].join())
   expect(forbidden).toEqual([])
   expect(all.map(([producer]) => producer)).toEqual(expect.arrayContaining([...producers]))
 }
@@ -159,7 +159,7 @@ test.for<Omit<Specification, 'depth'>>([
   { protocol: 'lock', faults: ['chaos'], features: ['withoutHealAt'] },
   { protocol: 'register', faults: ['crashes', 'pauses'], features: ['drawnOperations'] },
 ])('the plans for $protocol with $faults and $features are not forbidden', slow, (input) => {
-  check(buildScenario({ ...input, depth: 3 }, 'bug'), ['shrinking', 'variations'])
+  check(buildScenario({ ...input, depth: 5 }, 'bug'), ['shrinking', 'variations'])
 })
 
 const every = ms(80)
@@ -216,11 +216,19 @@ test.for<[string, Partial<Parameters<typeof scenario>[0]>]>([
     violates: [oneLeaderATerm],
     ...options,
   })
-  check(subject, ['guided', 'steering'])
+  check(subject, ['guided', 'shrinking', 'saved steps'])
 })
 
-/** Two workers add to a counter, without a lock and with retries. */
-async function addTwice(sim: Sim) {
+test.for([ignoresValues, noSessions])(
+  'the plans for "$title" are not forbidden',
+  slow,
+  (subject) => {
+    check(subject, ['cutting', 'steering'])
+  },
+)
+
+/** Three workers add to a counter without a lock, one after another unless a call is late. */
+async function addInTurn(sim: Sim) {
   let count = 0
   const store = sim.fake('store', {
     get: async () => count,
@@ -244,5 +252,5 @@ test.for<[string, Scenario['faults'], Producer]>([
   ['races()', [races({ lastFor })], 'races'],
   ['chaos()', [chaos({ lastFor })], 'systematic'],
 ])('the plans for async code with %s are not forbidden', slow, ([, faults, producer]) =>
-  withScenario({ faults }, addTwice, (inline) => check(inline.scenario, [producer, 'shrinking'])),
+  withScenario({ faults }, addInTurn, (inline) => check(inline.scenario, [producer, 'shrinking'])),
 )
