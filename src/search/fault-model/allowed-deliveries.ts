@@ -1,25 +1,17 @@
 import { mapToIndexes } from '../../simulator/data/collections.ts'
-import type { Fault } from '../../simulator/faults/fault.ts'
 import { affectsLinks } from '../../simulator/faults/traits.ts'
 import type { Micros } from '../../simulator/kernel/time.ts'
 import { createLatencySampler } from '../../simulator/network/latency.ts'
 import type { LinkBehaviour } from '../../simulator/network/link-behaviour.ts'
 import { listCutPairs } from '../../simulator/network/partition.ts'
-import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { getChangeTraits, highDraw, type LinkChange, LinkTable, type Route } from './link-table.ts'
-
-/** Bounds an outage of a node or link. Times are in µs. */
-export interface OutageLimit {
-  readonly durationMax: Micros
-  /** The time without a disturbance that ends an outage. */
-  readonly recoveryTime: Micros
-}
-
-/** A fault that a generator drew, with the limit of that generator. */
-interface SampledFault {
-  readonly fault: Fault
-  readonly limits: { readonly outage: OutageLimit }
-}
+import type { FaultTemplate, FaultTemplates, OutageLimit } from './fault-templates.ts'
+import {
+  getChangeTraits,
+  highDraw,
+  type LinkChange,
+  type LinkTable,
+  type Route,
+} from './link-table.ts'
 
 /** What a guided run may do to a link's messages. */
 export interface LinkLimits {
@@ -54,20 +46,14 @@ interface LinkEffect {
 /** The draw for which a latency sampler returns its median. */
 const medianDraw = 0x8000_0000
 
-/**
- * Derives the limits of each link from a sample of the scenario's generated faults.
- * @param limitsPartitions Whether the scenario limits how many nodes may be cut off. Losing chosen
- * messages could cut off more, so it is then not allowed.
- */
+/** Derives the limits of each link from a sample of the scenario's generated faults. */
 export class AllowedDeliveries {
-  private readonly scenario: Scenario
-  private readonly faults: readonly SampledFault[]
-  readonly limitsPartitions: boolean
+  private readonly templates: FaultTemplates
   /** The links that some partition cuts, by `from · nodeCount + to`. */
   private cutLinks: Map<number, OutageLimit> | null = null
   private readonly limitsByLink = new Map<number, LinkLimits>()
   readonly links: LinkTable
-  private readonly nodes: string[]
+  private readonly nodes: readonly string[]
   private readonly effects: LinkEffect[]
   /** Whether the scenario's faults allow losing, delaying or duplicating chosen messages. */
   readonly canDisturbMessages: boolean
@@ -76,20 +62,19 @@ export class AllowedDeliveries {
   /** The median latency between the first and the last server in µs, at least 1. */
   readonly typicalLatency: number
 
-  constructor(scenario: Scenario, faults: readonly SampledFault[], limitsPartitions: boolean) {
-    this.scenario = scenario
-    this.faults = faults
-    this.limitsPartitions = limitsPartitions
-    this.nodes = Object.keys(scenario.nodes)
-    this.links = new LinkTable(scenario, 'likely')
-    const { network } = this.links
+  constructor(links: LinkTable, templates: FaultTemplates) {
+    const { sampled: faults, limitsPartitions, context } = templates
+    this.templates = templates
+    this.nodes = links.nodes
+    this.links = links
+    const { network } = links
     this.effects = faults.flatMap(describeEffect)
     this.canDisturbMessages = faults.some(
       ({ fault: { type } }) =>
         type === 'degrade' || type === 'delay' || (type === 'partition' && !limitsPartitions),
     )
-    const first = this.nodes.findIndex((id) => this.isServer(id))
-    const last = this.nodes.findLastIndex((id) => this.isServer(id))
+    const first = this.nodes.findIndex((id) => context.nodes.includes(id))
+    const last = this.nodes.findLastIndex((id) => context.nodes.includes(id))
     const behaviour =
       first !== last && network.crossesMachines(first, last)
         ? network.getBehaviour(first, last)
@@ -139,8 +124,9 @@ export class AllowedDeliveries {
       clogMax = Math.max(clogMax, effect.clog)
       extraDelayMax = Math.max(extraDelayMax, effect.delay)
     }
+    const mayCut = isRemote && !this.templates.limitsPartitions
     return {
-      loss: isRemote && !this.limitsPartitions ? widen(loss, this.findCutLimit(from, to)) : null,
+      loss: mayCut ? widen(loss, this.findCutLimit(from, to)) : null,
       // A chosen arrival time overrides the link's own loss, and must not revive a dead link.
       delay: isDead ? null : delay,
       canDuplicate: !isDead && canDuplicate,
@@ -150,15 +136,11 @@ export class AllowedDeliveries {
     }
   }
 
-  private isServer(id: string): boolean {
-    return !this.scenario.nodes[id]!.definition.client
-  }
-
   private findCutLimit(from: number, to: number): OutageLimit | null {
     if (this.cutLinks === null) {
       const indexes = mapToIndexes(this.nodes)
       this.cutLinks = new Map()
-      for (const { fault, limits } of this.faults)
+      for (const { fault, limits } of this.templates.sampled)
         for (const [a, b] of fault.type === 'partition'
           ? listCutPairs(fault.cut, this.nodes)
           : []) {
@@ -175,7 +157,7 @@ function widen(a: OutageLimit | null, b: OutageLimit | null): OutageLimit | null
   return a === null || (b !== null && b.durationMax > a.durationMax) ? b : a
 }
 
-function describeEffect({ fault, limits: { outage } }: SampledFault): LinkEffect | [] {
+function describeEffect({ fault, limits: { outage } }: FaultTemplate): LinkEffect | [] {
   if (!affectsLinks(fault)) return []
   // A further type needs its effect here, and a decision in `canDisturbMessages`.
   fault.type satisfies 'clog' | 'degrade' | 'delay'

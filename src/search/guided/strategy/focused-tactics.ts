@@ -1,6 +1,6 @@
 // Tactics that keep to one family of bugs for a whole guided run. A bug needs several steps to go
 // right, and unrelated faults disturb one of them too often.
-import type { AimedFaultKind } from '../../fault-model/allowed-faults.ts'
+import type { AimedFaultKind } from '../../fault-model/fault-templates.ts'
 import type { MessageAction, RuleScope } from '../message-rules.ts'
 import type { NemesisStrategy, Signal, StepSelection, TargetChoice } from '../nemesis.ts'
 import type { Reach } from '../round-partitions.ts'
@@ -22,7 +22,7 @@ export function drawFailovers(drawer: TacticDrawer): Tactics {
   const { random } = drawer
   const outages: NemesisStrategy = {
     ...drawer.drawOutages(true),
-    kinds: outageKinds.filter((kind) => drawer.allowedFaults.allows(kind)).slice(0, 1),
+    kinds: outageKinds.filter((kind) => drawer.faultModel.templates.allows(kind)).slice(0, 1),
     ...aimAtLeaders(drawer),
   }
   return {

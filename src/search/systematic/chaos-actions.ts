@@ -9,8 +9,8 @@ import {
 import type { CallFaultModel } from '../../simulator/simulation/calls/service-model.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type Call, isLocal } from '../../simulator/trace/calls/call.ts'
-import { type AimedFaultKind, AllowedFaults } from './allowed-faults.ts'
-import { LinkTable } from './link-table.ts'
+import { FaultModel } from '../fault-model/fault-model.ts'
+import type { AimedFaultKind } from '../fault-model/fault-templates.ts'
 
 /** The nearest fault of `chaos()` to each kind that affects a node. */
 const nodeFaultKinds: Partial<Record<FailureMode['kind'], AimedFaultKind>> = {
@@ -20,20 +20,18 @@ const nodeFaultKinds: Partial<Record<FailureMode['kind'], AimedFaultKind>> = {
   partition: 'isolation',
 }
 
-/** Allows at calls only what `chaos()` could draw: its kinds, on its nodes, for its durations. */
-export class ChaosModel implements CallFaultModel {
+/** Turns each failure mode of a call into the nearest action that the fault model of `chaos()` allows. */
+export class ChaosActions implements CallFaultModel {
   readonly gap: Micros
-  private readonly allowed: AllowedFaults
-  /** Unlike that of `allowed`, it knows the prescribed faults. */
-  private readonly links: LinkTable
+  private readonly faultModel: FaultModel
   /** When all faults must have ended, in µs. */
   private readonly end: Micros
   private readonly fileWriters = new Set<string>()
 
   constructor(scenario: Scenario, generator: FaultGenerator) {
-    this.allowed = new AllowedFaults({ ...scenario, faults: [generator] })
-    this.links = new LinkTable(scenario, 'likely')
-    this.gap = this.allowed.sampled[0]?.limits.outage.recoveryTime ?? 0
+    const listed = scenario.faults.filter((source) => 'fault' in source)
+    this.faultModel = new FaultModel({ ...scenario, faults: [generator, ...listed] })
+    this.gap = this.faultModel.templates.sampled[0]?.limits.outage.recoveryTime ?? 0
     // Without `healAt`, the second half of the run is left for recovery.
     this.end = scenario.healAt ?? Math.floor(scenario.until / 2)
   }
@@ -54,7 +52,7 @@ export class ChaosModel implements CallFaultModel {
       return null
     if (kind === 'drop' || kind === 'delay') return this.createMessageAction(call, mode, timeLeft)
     const aimed = nodeFaultKinds[kind]
-    const [template] = aimed ? this.allowed.listTemplates(aimed, call[target]) : []
+    const [template] = aimed ? this.faultModel.templates.list(aimed, call[target]) : []
     if (template === undefined) return null
     const [shortest, longest] = template.limits.durations
     const lasts = Math.min(Math.max(duration, shortest), longest, timeLeft)
@@ -67,8 +65,9 @@ export class ChaosModel implements CallFaultModel {
     timeLeft: Micros,
   ): CallAction | null {
     const [from, to] = phase === 'request' ? [call.from, call.to] : [call.to, call.from]
-    const changes = this.links.listChangesAt({ from, to }, call[phase]!.at)
-    const { loss, delay, delayMax } = this.allowed.deliveries.getLimitsUnder({ from, to }, changes)
+    const { links, deliveries } = this.faultModel
+    const changes = links.listChangesAt({ from, to }, call[phase]!.at)
+    const { loss, delay, delayMax } = deliveries.getLimitsUnder({ from, to }, changes)
     // On a connection, loss only delays a message until it is retransmitted.
     const isOnConnection = call.connection !== ''
     if (kind === 'drop') return loss === null || isOnConnection ? null : { type: 'drop' }
