@@ -120,6 +120,7 @@ const withSources = (mode: string) => ({
 
 /** Inline tests that use real sockets or threads, or that test the guards against doing so. */
 const unguardedTests = [
+  'test/front-ends/simulated/real-servers/',
   'test/real-code/inline/real-sockets/',
   'test/real-code/inline/sockets/net.test.ts',
 ]

@@ -2,6 +2,6 @@
 // and threads. Unlike LIGHTCONE_REAL_SERVERS, this call does not reach the processes that tests start,
 // which therefore have the default of users.
 
-import { optOutCurrentFile } from '../src/real-code/inline/real-sockets/opted-out-files.ts'
+import { optOutCurrentFile } from '../src/front-ends/simulated/real-servers/opted-out-files.ts'
 
 optOutCurrentFile()

@@ -14,12 +14,12 @@ import { observeTestRunners } from '../front-ends/simulated/scheduling/test-runn
 import { liftTimeoutForDebugger } from '../front-ends/testing/step-debugging.ts'
 
 export type { SimulatedResult } from '../front-ends/simulated/inline-campaign.ts'
+export { allowRealServers } from '../front-ends/simulated/real-servers/opt-out.ts'
 export { simulated } from '../front-ends/simulated/simulated.ts'
 export type { SimulatedOptions } from '../front-ends/simulated/simulated-options.ts'
 export type { Adapter, ConformanceOptions } from '../front-ends/simulated/suites/adapter.ts'
 export { checkConformance } from '../front-ends/simulated/suites/check-conformance.ts'
 export type { KeyValueAdapter } from '../front-ends/simulated/suites/key-value/adapter.ts'
-export { allowRealServers } from '../real-code/inline/real-sockets/opt-out.ts'
 export type { NodeHandle, Sim, SimNode } from '../real-code/inline/sim-interface.ts'
 
 installGlobals()

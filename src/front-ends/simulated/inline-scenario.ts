@@ -4,35 +4,42 @@
 // the microtask queue.
 
 import { isOperationReference } from '../../failures/plans/generated-operations.ts'
-import { releaseRun } from '../../real-code/inline/checks/dropped-timers.ts'
-import type { FirstRuns } from '../../real-code/inline/checks/first-runs.ts'
-import { warnOfDoneCallback } from '../../real-code/inline/checks/run-warnings.ts'
-import type { FakeDiscoveries } from '../../real-code/inline/fakes/fake-discoveries.ts'
+import { shareProgramsBetweenRuns } from '../../real-code/inline/body/body-programs.ts'
+import { releaseRun } from '../../real-code/inline/body/dropped-timers.ts'
+import {
+  adjustTimes,
+  enforceDeadline,
+  runsToEndTime,
+} from '../../real-code/inline/body/fault-ending.ts'
+import { addOperations, checkOperations } from '../../real-code/inline/body/operations.ts'
+import {
+  type NodeDeclaration,
+  TestRun,
+  testNodeName,
+} from '../../real-code/inline/body/test-run.ts'
+import { trackContinuations } from '../../real-code/inline/checks/continuations.ts'
 import {
   listSynchronousFakes,
   listUnloadedModules,
-} from '../../real-code/inline/fakes/fake-usage.ts'
+} from '../../real-code/inline/checks/fake-usage.ts'
+import type { FirstRuns } from '../../real-code/inline/checks/first-runs.ts'
+import { warnOfDoneCallback } from '../../real-code/inline/checks/run-warnings.ts'
+import type { FakeDiscoveries } from '../../real-code/inline/fakes/fake-discoveries.ts'
 import { excludeFromFakes } from '../../real-code/inline/fakes/held-objects.ts'
-import { listCommands } from '../../real-code/inline/generated/nested-commands.ts'
 import { saveSessionStorage } from '../../real-code/inline/globals/browser-apis.ts'
 import { emptyRandomPools } from '../../real-code/inline/globals/random-pools.ts'
 import { hideCallsOfEarlierRuns } from '../../real-code/inline/globals/spies.ts'
-import { shareProgramsBetweenRuns } from '../../real-code/inline/programs/body-programs.ts'
+import { type Incarnation, wakeUpTimer } from '../../real-code/inline/node/incarnation.ts'
+import { receivePacket } from '../../real-code/inline/node/node-network.ts'
+import { receiveMessage } from '../../real-code/inline/node/sim-node.ts'
+import { deliverTermination, exitIfIdle } from '../../real-code/inline/node/termination.ts'
 import { getDescriber, NodeDescriber } from '../../real-code/inline/report/node-describer.ts'
 import { ObjectSnapshot } from '../../real-code/inline/report/object-snapshot.ts'
 import { trackAwaits } from '../../real-code/inline/report/pending-awaits.ts'
 import { listSnapshotChanges } from '../../real-code/inline/report/snapshot-changes.ts'
 import { summarizeValue } from '../../real-code/inline/report/value-summary.ts'
 import { inlineMonitoring, trackAsyncSources } from '../../real-code/inline/run/async-sources.ts'
-import { trackContinuations } from '../../real-code/inline/run/continuations.ts'
-import {
-  adjustTimes,
-  enforceDeadline,
-  runsToEndTime,
-} from '../../real-code/inline/run/fault-ending.ts'
-import { type Incarnation, wakeUpTimer } from '../../real-code/inline/run/incarnation.ts'
 import { checkMicrotaskDrain } from '../../real-code/inline/run/microtasks.ts'
-import { addOperations, checkOperations } from '../../real-code/inline/run/operations.ts'
 import { cleanups, runAsOwner } from '../../real-code/inline/run/ownership.ts'
 import {
   type LongerWait,
@@ -40,11 +47,7 @@ import {
   type StackTraces,
   terminationName,
 } from '../../real-code/inline/run/run-state.ts'
-import { deliverTermination, exitIfIdle } from '../../real-code/inline/run/termination.ts'
-import { type NodeDeclaration, TestRun, testNodeName } from '../../real-code/inline/run/test-run.ts'
 import type { Sim } from '../../real-code/inline/sim-interface.ts'
-import { receiveMessage } from '../../real-code/inline/sim-node.ts'
-import { receivePacket } from '../../real-code/inline/sockets/node-network.ts'
 import type { Change } from '../../simulator/data/change.ts'
 import { clone } from '../../simulator/data/clone.ts'
 import { mapValues } from '../../simulator/data/collections.ts'
@@ -78,10 +81,11 @@ import { checkHang } from './checks/hang.ts'
 import { checkDeclarations } from './checks/node-declarations.ts'
 import { PlainFetchCheck } from './checks/plain-fetch-check.ts'
 import { observeRun, TestObservations } from './checks/test-observations.ts'
+import { needsMoreTime } from './checks/time-limit.ts'
 import { GeneratedWorkload } from './generated/generated-workload.ts'
-import { needsMoreTime } from './report/time-limit.ts'
-import { TimerModels } from './report/timer-models.ts'
+import { listCommands } from './generated/nested-commands.ts'
 import type { SimulatedOptions } from './simulated-options.ts'
+import { TimerModels } from './timer-models.ts'
 
 /** A context or a property's view of a node. In the simulator, both have the node's instance. */
 interface InstanceHolder {

@@ -194,7 +194,7 @@ describe("this repository's tests pass", () => {
     const inline = ['generated-workload', 'nested-commands', 'operation-text', 'saved-operations']
     const filters = [
       'test/front-ends/testing/fast-check/',
-      ...inline.map((name) => `/generated/${name}`),
+      ...inline.map((name) => `/${name}.test`),
     ]
     expectTestsToPass('node', downgrade('fast-check'), ...filters)
   })

@@ -12,7 +12,7 @@ import { runInNewContext, runInThisContext } from 'node:vm'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { clockJump, crash, defineNode, ms } from 'lightcone'
 import { describe, expect, it } from 'vitest'
-import { findCurrentNode } from '../../../src/real-code/inline/run/incarnation.ts'
+import { findCurrentNode } from '../../../src/real-code/inline/node/incarnation.ts'
 import { runOnce } from './run-once.ts'
 
 describe('inside a node', { tags: 'slow' }, () => {

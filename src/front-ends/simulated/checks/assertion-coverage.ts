@@ -1,7 +1,7 @@
 // Finds the assertions of a test that none of its runs reaches, as when the body returns before a
 // node has made its check. Each gets a conditional breakpoint, which never pauses and removes itself.
 
-import { setBreakpoint } from '../../../real-code/inline/inspector.ts'
+import { setBreakpoint } from '../../../real-code/inline/run/inspector.ts'
 import { isTrackingOwners } from '../../../real-code/inline/run/ownership.ts'
 import { countAssertions } from '../vitest/vitest-state.ts'
 import { type AssertionSite, listAssertionSites } from './assertion-sites.ts'

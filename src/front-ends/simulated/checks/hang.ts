@@ -1,4 +1,6 @@
-import { refuseSharedQueue } from '../../../real-code/inline/checks/dropped-timers.ts'
+import { refuseSharedQueue } from '../../../real-code/inline/body/dropped-timers.ts'
+import { type TestRun, testNodeName } from '../../../real-code/inline/body/test-run.ts'
+import { thenableAdvice } from '../../../real-code/inline/node/incarnation.ts'
 import {
   describeBusyConnections,
   realClientCheck,
@@ -8,8 +10,6 @@ import {
   listPendingAwaits,
   type PendingAwait,
 } from '../../../real-code/inline/report/pending-awaits.ts'
-import { thenableAdvice } from '../../../real-code/inline/run/incarnation.ts'
-import { type TestRun, testNodeName } from '../../../real-code/inline/run/test-run.ts'
 import { formatFrame } from '../../../real-code/inline/stack-frames.ts'
 import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
 import { ignoreAsyncWork } from '../../../simulator/simulation/isolation/async-work.ts'

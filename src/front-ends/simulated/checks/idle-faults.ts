@@ -1,4 +1,4 @@
-import type { TestRun } from '../../../real-code/inline/run/test-run.ts'
+import type { TestRun } from '../../../real-code/inline/body/test-run.ts'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import type { Delay } from '../../../simulator/faults/delay.ts'
 import { describeFault } from '../../../simulator/faults/describe.ts'

@@ -1,4 +1,4 @@
-import type { NodeDeclaration, TestRun } from '../../../real-code/inline/run/test-run.ts'
+import type { NodeDeclaration, TestRun } from '../../../real-code/inline/body/test-run.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import type { NodeSpec } from '../../../simulator/node/definition.ts'

@@ -1,13 +1,13 @@
 // What is observed in every run of a test, including the guided runs and those that repeat another.
 
+import type { TestRun } from '../../../real-code/inline/body/test-run.ts'
 import {
   BrokenTasks,
   listTaskOutcomes,
   type TaskOutcomes,
 } from '../../../real-code/inline/checks/broken-tasks.ts'
+import { mergeFlag } from '../../../real-code/inline/checks/fake-usage.ts'
 import { describeHiddenFailure } from '../../../real-code/inline/checks/hidden-failures.ts'
-import { mergeFlag } from '../../../real-code/inline/fakes/fake-usage.ts'
-import type { TestRun } from '../../../real-code/inline/run/test-run.ts'
 import { findHostUsage, type HostUsage } from '../../../real-code/shared/sockets/host-usage.ts'
 import { type DelayUse, IdleFaults, listDelayUses } from './idle-faults.ts'
 import { UnknownHosts } from './unknown-hosts.ts'

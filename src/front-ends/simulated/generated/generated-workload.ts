@@ -15,11 +15,6 @@ import {
   type Shrink,
 } from '../../../failures/plans/generated-operations.ts'
 import {
-  isCommand,
-  listCommandShrinks,
-  listRemovals,
-} from '../../../real-code/inline/generated/nested-commands.ts'
-import {
   CommandRuns,
   computeDigest,
   describeOperation,
@@ -38,6 +33,7 @@ import {
   drawWorkload,
   type Sample,
 } from '../../testing/fast-check/sampling.ts'
+import { isCommand, listCommandShrinks, listRemovals } from './nested-commands.ts'
 
 /** A generated list, and how to generate it again. */
 interface Derived extends Sample<unknown>, Pick<OperationReference, 'seed' | 'path'> {

@@ -15,10 +15,9 @@ import {
   scopeTimers,
 } from '../../../platform/file-scope.ts'
 import { hitBridgeName } from '../../../platform/runner/debugger/method-finder.ts'
-import { fakeTimerAdvice } from '../../../real-code/inline/globals/fake-timers.ts'
 import { trackSpies } from '../../../real-code/inline/globals/spies.ts'
 import { wrapStackFormatter } from '../../../real-code/inline/globals/stack-formatter.ts'
-import { wrapFunctions } from '../../../real-code/inline/globals/wrappers.ts'
+import { wrapFunctions } from '../../../real-code/inline/node/wrappers.ts'
 import {
   enterHermeticMode,
   leaveHermeticMode,
@@ -27,6 +26,7 @@ import { type CurrentTest, setTestFinder } from '../../testing/current-test.ts'
 import { bridgeName } from '../checks/assertion-coverage.ts'
 import { installGlobals } from '../globals/install.ts'
 import { watchTestFile } from '../saved/test-file-end.ts'
+import { fakeTimerAdvice } from '../vitest/fake-timers.ts'
 import { exportCondition, loaderKey } from './entry-loader.ts'
 import { observeJestExpect } from './expect-calls.ts'
 import {

@@ -14,8 +14,8 @@ import {
 import { isMatcherWithArgument } from '../../../real-code/inline/checks/matcher-arguments.ts'
 import { warnOfPromise } from '../../../real-code/inline/checks/run-warnings.ts'
 import { expectRejection, trackAssertion } from '../../../real-code/inline/globals/assertions.ts'
-import { type VirtualFunction, wrapFunctions } from '../../../real-code/inline/globals/wrappers.ts'
-import type { Incarnation } from '../../../real-code/inline/run/incarnation.ts'
+import type { Incarnation } from '../../../real-code/inline/node/incarnation.ts'
+import { type VirtualFunction, wrapFunctions } from '../../../real-code/inline/node/wrappers.ts'
 
 interface Expectation {
   readonly node: Incarnation

@@ -2,7 +2,7 @@
 
 import type { FailureRecord } from '../../../failures/replay/failure-record.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
-import type { RunningTest } from '../scheduling/running-test.ts'
+import type { RunningTest } from '../running-test.ts'
 import { missingPresetMessage } from './entry-loader.ts'
 
 /** One call of `simulated`. `name` selects its test on the command line. */

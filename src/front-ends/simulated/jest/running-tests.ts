@@ -1,4 +1,4 @@
-import { type RunningTest, readRealTimeMs } from '../scheduling/running-test.ts'
+import { type RunningTest, readRealTimeMs } from '../running-test.ts'
 
 /** A test or a hook of jest-circus. */
 interface Runnable {

@@ -3,13 +3,13 @@
 // forward to those outside, which are virtual in an inline node and forbidden in a handler.
 
 import { types } from 'node:util'
+import { wrapRaces } from '../../../real-code/inline/checks/continuations.ts'
 import { observeAssertionLibraries } from '../../../real-code/inline/checks/hidden-failures.ts'
 import { wrapDateFormats, wrapTemporalClock } from '../../../real-code/inline/globals/clocks.ts'
 import { wrapStackFormatter } from '../../../real-code/inline/globals/stack-formatter.ts'
-import { type AnyFunction, wrap, wrapGetter } from '../../../real-code/inline/globals/wrappers.ts'
-import { wrapRaces } from '../../../real-code/inline/run/continuations.ts'
+import { wrapUnhookedCallbacks } from '../../../real-code/inline/globals/unhooked-callbacks.ts'
+import { type AnyFunction, wrap, wrapGetter } from '../../../real-code/inline/node/wrappers.ts'
 import { getActiveOwner } from '../../../real-code/inline/run/ownership.ts'
-import { wrapUnhookedCallbacks } from '../../../real-code/inline/run/unhooked-callbacks.ts'
 import { wrapWebAssembly } from '../../../real-code/inline/sockets/http.ts'
 import { isDeterminismGuardActive } from '../../../simulator/simulation/determinism-guard.ts'
 import { consoleMethods } from '../../../simulator/simulation/simulated-console.ts'

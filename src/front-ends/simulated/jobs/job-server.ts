@@ -1,5 +1,5 @@
 import { noticeSettings } from '../../../platform/progress/slow-run-notice.ts'
-import { readRealTimeMs } from '../scheduling/running-test.ts'
+import { readRealTimeMs } from '../running-test.ts'
 import type { PausingSequence } from '../scheduling/time-slices.ts'
 import type { EarlyRuns } from './early-runs.ts'
 import { exchangeIntervalMs, type JobChannel, noticeDescriptor } from './job-messages.ts'

@@ -6,7 +6,7 @@ import { stderrDescriptor } from '../../../platform/progress/progress-log.ts'
 import type { PlannedRun } from '../../../search/runs/run-sequence.ts'
 import { getErrorMessage } from '../../../simulator/kernel/errors.ts'
 import type { Plan } from '../../../simulator/simulation/scenario/plan.ts'
-import { readRealTimeMs } from '../scheduling/running-test.ts'
+import { readRealTimeMs } from '../running-test.ts'
 import { callVitest, type RepeatableTest } from '../vitest/vitest-state.ts'
 import {
   getProcessGroup,

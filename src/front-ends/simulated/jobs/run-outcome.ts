@@ -9,8 +9,8 @@ import { Series } from '../../../simulator/metrics/series.ts'
 import type { Run } from '../../../simulator/simulation/simulation.ts'
 import type { ReachedChecks } from '../checks/assertion-coverage.ts'
 import type { RunIdentity } from '../checks/determinism-check.ts'
-import type { RunChecks } from '../checks/test-diagnostics.ts'
 import type { RunObservations } from '../checks/test-observations.ts'
+import type { RunChecks } from '../diagnostics/test-diagnostics.ts'
 
 /** A passing run, with all that it adds to the coverage and the diagnostics of its test. */
 export interface PassingRun {

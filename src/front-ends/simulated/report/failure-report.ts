@@ -12,6 +12,7 @@ import { restrictToProperty } from '../../../failures/trials/trial-runner.ts'
 import type { CredentialFilter } from '../../../platform/credentials/credential-filter.ts'
 import { copyError, isError } from '../../../platform/credentials/data-texts.ts'
 import { formatExplanationHints } from '../../../platform/runner/reports/budgeted-explanation.ts'
+import { testNodeName } from '../../../real-code/inline/body/test-run.ts'
 import { readVariables } from '../../../real-code/inline/report/closure-state.ts'
 import { copyFields } from '../../../real-code/inline/report/field-copies.ts'
 import {
@@ -26,7 +27,6 @@ import {
   trackAwaits,
 } from '../../../real-code/inline/report/pending-awaits.ts'
 import { type OutputLine, terminationName } from '../../../real-code/inline/run/run-state.ts'
-import { testNodeName } from '../../../real-code/inline/run/test-run.ts'
 import { listUserAndPackageFrames, withDeepStacks } from '../../../real-code/inline/stack-frames.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import { applyLevels, formatDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
@@ -43,6 +43,7 @@ import { addHiddenValuesNote } from '../../../simulator/trace/credentials.ts'
 import { conformanceErrorName, findings } from '../../../simulator/trace/violation-text.ts'
 import type { ReportOptions } from '../../testing/failure-options.ts'
 import { FailurePublisher } from '../../testing/failure-publisher.ts'
+import { findOverrun, type Overrun } from '../checks/time-limit.ts'
 import { type OuterProperty, unsavedNote } from '../generated/outer-property.ts'
 import type { InlineScenario } from '../inline-scenario.ts'
 import { jestFile } from '../jest/jest-state.ts'
@@ -52,7 +53,6 @@ import { formatReplayAdvice } from '../saved/replay-advice.ts'
 import { describeLongerWait } from './longer-wait.ts'
 import { selectOutput } from './output-selection.ts'
 import { addMethods, formatStepAdvice } from './step-advice.ts'
-import { findOverrun, type Overrun } from './time-limit.ts'
 
 /** Keeps the report of a stack overflow short. */
 const printedFramesMax = 100

@@ -10,8 +10,8 @@ import {
 import type { SystematicLimits } from '../../../search/systematic/systematic-search.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { type Micros, ms, parseTime } from '../../../simulator/kernel/time.ts'
+import { readRealTimeMs } from '../running-test.ts'
 import type { SimulatedOptions } from '../simulated-options.ts'
-import { readRealTimeMs } from './running-test.ts'
 
 /** The fractions of a time limit by which these stages end. Jitter and guided runs get the rest. */
 const stageEnds = { systematic: 0.75, seeds: 0.9 }

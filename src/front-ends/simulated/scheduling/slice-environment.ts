@@ -1,6 +1,6 @@
 // What is in force while a slice of runs executes, and only then.
 
-import { keepWrappers } from '../../../real-code/inline/globals/wrappers.ts'
+import { keepWrappers } from '../../../real-code/inline/node/wrappers.ts'
 import { stopBackgroundTimers } from '../../../real-code/inline/real-sockets/background-timers.ts'
 import { guardExitListeners } from '../../../real-code/inline/real-sockets/exit-listeners.ts'
 import {

@@ -6,11 +6,11 @@ import { AsyncResource } from 'node:async_hooks'
 import { libraryRequire } from '../../../platform/compiler/files.ts'
 import type { TestSelection } from '../../../platform/corpus/test-command.ts'
 import { refuseOneTimeAnswers } from '../../../real-code/inline/globals/spies.ts'
-import { wrap } from '../../../real-code/inline/globals/wrappers.ts'
+import { wrap } from '../../../real-code/inline/node/wrappers.ts'
 import { jestFile } from '../jest/jest-state.ts'
+import { type RunningTest, readRealTimeMs } from '../running-test.ts'
 import { refuseNodeSnapshots } from '../vitest/snapshots.ts'
 import { getWorker, listVitestTests } from '../vitest/vitest-state.ts'
-import { type RunningTest, readRealTimeMs } from './running-test.ts'
 
 /** A test, suite or hook of node:test. */
 interface NodeTest {

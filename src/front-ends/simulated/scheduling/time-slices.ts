@@ -14,8 +14,8 @@ import {
   hasBusyConnections,
   hasLiveConnections,
 } from '../../../real-code/inline/real-sockets/real-client-check.ts'
+import { type RunningTest, readRealTimeMs } from '../running-test.ts'
 import { GlobalFunctions } from './global-functions.ts'
-import { type RunningTest, readRealTimeMs } from './running-test.ts'
 import { enterSimulation, waitUntilQuiet } from './slice-environment.ts'
 import { listRunningTests } from './test-runners.ts'
 

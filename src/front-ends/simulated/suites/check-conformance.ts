@@ -12,7 +12,7 @@ import {
   type Tolerance,
 } from '../../../protocols/conformance/fault-profiles.ts'
 import { nameServers } from '../../../protocols/conformance/suite.ts'
-import { findCurrentNode, thenableAdvice } from '../../../real-code/inline/run/incarnation.ts'
+import { findCurrentNode, thenableAdvice } from '../../../real-code/inline/node/incarnation.ts'
 import type { Sim } from '../../../real-code/inline/sim-interface.ts'
 import { emitDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'

@@ -4,8 +4,8 @@
 // must settle once the faults have ended. With `true`, none has to.
 
 import type { Tolerance } from '../../../protocols/conformance/fault-profiles.ts'
+import { findCurrentNode } from '../../../real-code/inline/node/incarnation.ts'
 import { markIdleWait } from '../../../real-code/inline/report/idle-wait.ts'
-import { findCurrentNode } from '../../../real-code/inline/run/incarnation.ts'
 import { sumBy } from '../../../simulator/data/collections.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
 import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'

@@ -1,6 +1,6 @@
 // Declares the nodes of an adapter, and refuses the mistakes that all suites know.
 
-import { findCurrentNode } from '../../../real-code/inline/run/incarnation.ts'
+import { findCurrentNode } from '../../../real-code/inline/node/incarnation.ts'
 import type { NodeHandle, Sim, SimNode } from '../../../real-code/inline/sim-interface.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { type Micros, ms } from '../../../simulator/kernel/time.ts'

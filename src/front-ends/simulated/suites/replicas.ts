@@ -1,5 +1,5 @@
 import type { Tolerance } from '../../../protocols/conformance/fault-profiles.ts'
-import { findCurrentNode } from '../../../real-code/inline/run/incarnation.ts'
+import { findCurrentNode } from '../../../real-code/inline/node/incarnation.ts'
 import type { NodeHandle, Sim, SimNode } from '../../../real-code/inline/sim-interface.ts'
 import { increment } from '../../../simulator/data/collections.ts'
 import { equal } from '../../../simulator/data/equal.ts'

@@ -17,14 +17,14 @@ import {
 import { isMatcherWithArgument } from '../../../real-code/inline/checks/matcher-arguments.ts'
 import { warnOfPromise } from '../../../real-code/inline/checks/run-warnings.ts'
 import { addSpy } from '../../../real-code/inline/globals/spies.ts'
+import type { Incarnation } from '../../../real-code/inline/node/incarnation.ts'
 import {
   type AnyFunction,
   trapCallsInNodes,
   type VirtualFunction,
   wrap,
   wrapFunctions,
-} from '../../../real-code/inline/globals/wrappers.ts'
-import type { Incarnation } from '../../../real-code/inline/run/incarnation.ts'
+} from '../../../real-code/inline/node/wrappers.ts'
 import { getCurrentOwner } from '../../../real-code/inline/run/ownership.ts'
 import { withDeepStacks } from '../../../real-code/inline/stack-frames.ts'
 import { fromKeys } from '../../../simulator/data/collections.ts'

@@ -2,9 +2,9 @@
 // timers that it keeps to itself, so nodes get these, with the same options and defaults.
 
 import { trackAssertion } from '../../../real-code/inline/globals/assertions.ts'
-import { wrapFunctions } from '../../../real-code/inline/globals/wrappers.ts'
-import { getDeadlines } from '../../../real-code/inline/run/deadlines.ts'
-import type { Incarnation } from '../../../real-code/inline/run/incarnation.ts'
+import { getDeadlines } from '../../../real-code/inline/node/deadlines.ts'
+import type { Incarnation } from '../../../real-code/inline/node/incarnation.ts'
+import { wrapFunctions } from '../../../real-code/inline/node/wrappers.ts'
 import type { FailedAssertion } from '../../../real-code/inline/run/run-state.ts'
 import { ms } from '../../../simulator/kernel/time.ts'
 import { isThenable } from '../../../simulator/node/step.ts'

@@ -2,12 +2,12 @@
 // with whatever bug it shows. Every snapshot matcher, built-in or custom, uses the runner's snapshot
 // state. An inline snapshot belongs to its line, and so is the same for all runs.
 
+import type { Incarnation } from '../../../real-code/inline/node/incarnation.ts'
 import {
   type VirtualFunction,
   wrapFunctions,
   wrapGetter,
-} from '../../../real-code/inline/globals/wrappers.ts'
-import type { Incarnation } from '../../../real-code/inline/run/incarnation.ts'
+} from '../../../real-code/inline/node/wrappers.ts'
 import {
   type CapturedStack,
   captureStack,

@@ -1,7 +1,7 @@
 // What a body may do with the context of its test: skip it, and annotate it.
 
-import { wrap, wrapFunctions } from '../../../real-code/inline/globals/wrappers.ts'
-import { isSkipSignal } from '../../../real-code/inline/run/skip-signal.ts'
+import { isSkipSignal } from '../../../real-code/inline/node/skip-signal.ts'
+import { wrap, wrapFunctions } from '../../../real-code/inline/node/wrappers.ts'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import { findVitestExports, getWorker, type Task } from './vitest-state.ts'
 

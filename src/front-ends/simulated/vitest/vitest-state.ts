@@ -12,7 +12,7 @@ import {
   jestFile,
   locateAmongSameTitles,
 } from '../jest/jest-state.ts'
-import type { RunningTest } from '../scheduling/running-test.ts'
+import type { RunningTest } from '../running-test.ts'
 
 /** The parts of a vitest file, suite or test that are used here. */
 export interface Task {

@@ -1,7 +1,7 @@
 // Excuses a failed check whose error has reached the test's body, if another attempt succeeds.
 
 import { types } from 'node:util'
-import type { Incarnation } from '../run/incarnation.ts'
+import type { Incarnation } from '../node/incarnation.ts'
 import type { RunState } from '../run/run-state.ts'
 
 /** Call it when the body receives the error of a task of `handle.run`. */

@@ -8,7 +8,7 @@ import { getActiveRegion, type Region, withRegion } from '../../../platform/corp
 import { equal } from '../../../simulator/data/equal.ts'
 import { getErrorMessage, UsageError } from '../../../simulator/kernel/errors.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
-import type { Incarnation } from '../run/incarnation.ts'
+import type { Incarnation } from '../node/incarnation.ts'
 import { findHiddenFailure } from './hidden-failures.ts'
 
 export const usedUpAdvice =

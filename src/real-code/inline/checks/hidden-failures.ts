@@ -25,12 +25,12 @@ import {
 import { UnavailableStateError } from '../../../simulator/kernel/errors.ts'
 import { isUserPath, parseFrames, type StackFrame } from '../../../simulator/kernel/stack-frames.ts'
 import type { SimulatedEnvironment } from '../../../simulator/simulation/loop/simulated-environment.ts'
-import { type VirtualFunction, wrap } from '../globals/wrappers.ts'
-import { isInCondition } from '../run/conditions.ts'
-import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
+import { findCurrentNode, type Incarnation } from '../node/incarnation.ts'
+import { type VirtualFunction, wrap } from '../node/wrappers.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
 import type { RunState } from '../run/run-state.ts'
 import { type CapturedStack, captureStack, findUserFrame, withoutStacks } from '../stack-frames.ts'
+import { isInCondition } from './conditions.ts'
 
 /** Every run's stack traces have this many frames, so a run and its repetition agree on them. */
 const callersMax = 5

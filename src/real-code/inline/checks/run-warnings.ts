@@ -5,9 +5,9 @@ import type { Fault } from '../../../simulator/faults/fault.ts'
 import { listFaultWarnings } from '../../../simulator/faults/validate.ts'
 import { emitDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
-import type { Incarnation } from '../run/incarnation.ts'
+import type { Incarnation } from '../node/incarnation.ts'
+import type { Watchers } from '../node/watchers.ts'
 import { terminationName } from '../run/run-state.ts'
-import type { Watchers } from '../run/watchers.ts'
 
 /**
  * `a.value?.x === b.value?.x` is true while neither node has a value. If the last of the `nodes`

@@ -18,10 +18,10 @@ import type { AnyMessage } from '../../../simulator/node/context.ts'
 import { contentsKey, type MethodCall, thrownType } from '../../../simulator/node/envelope.ts'
 import { abbreviateWithRawKeys } from '../../../simulator/trace/abbreviate.ts'
 import { maskIds, nameSql, normalizeSql } from '../../../simulator/trace/calls/names.ts'
+import type { Incarnation } from '../node/incarnation.ts'
 import { describeHiddenContents } from '../report/object-snapshot.ts'
-import type { Incarnation } from '../run/incarnation.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
-import { hasBehaviour, isReference, readField } from './values.ts'
+import { hasBehaviour, isReference, readField } from '../values.ts'
 
 /** How a caller has reached an object or a method, starting at the fake. */
 export interface MemberPath {

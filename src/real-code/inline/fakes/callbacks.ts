@@ -5,12 +5,12 @@
 import { types } from 'node:util'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { isThenable } from '../../../simulator/node/step.ts'
+import type { Incarnation } from '../node/incarnation.ts'
 import { asProgram } from '../programs/program-caller.ts'
-import type { Incarnation } from '../run/incarnation.ts'
 import { bindAsyncContext, runWithOwner } from '../run/ownership.ts'
 import type { CapturedStack } from '../stack-frames.ts'
+import { isAsyncMethod, type Method } from '../values.ts'
 import type { ConnectionPool, PooledConnection } from './connection-pool.ts'
-import { isAsyncMethod, type Method } from './values.ts'
 
 /** The use of a method to which a callback was passed. */
 export interface Invocation {

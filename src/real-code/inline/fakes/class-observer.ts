@@ -9,7 +9,6 @@ import { className, isObject, listChildren } from '../../../simulator/data/kind.
 import { isThenable } from '../../../simulator/node/step.ts'
 import { callTestMethod } from '../programs/program-caller.ts'
 import type { RunState } from '../run/run-state.ts'
-import type { FakeDiscoveries } from './fake-discoveries.ts'
 import {
   asyncWrappers,
   canCopy,
@@ -20,7 +19,8 @@ import {
   listOwnMethods,
   listPrototypes,
   type Method,
-} from './values.ts'
+} from '../values.ts'
+import type { FakeDiscoveries } from './fake-discoveries.ts'
 
 export class ClassObserver {
   private readonly run: RunState

@@ -7,11 +7,13 @@ import { classify } from '../../../simulator/data/kind.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import type { AnyMessage } from '../../../simulator/node/context.ts'
 import { isThenable } from '../../../simulator/node/step.ts'
+import { isInCondition } from '../checks/conditions.ts'
+import { warnOfMissedCall } from '../checks/fake-usage.ts'
+import { findCurrentNode, type Incarnation } from '../node/incarnation.ts'
 import { asProgram, callTestMethod, leaveProgram } from '../programs/program-caller.ts'
-import { isInCondition } from '../run/conditions.ts'
-import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
 import { runWithOwner } from '../run/ownership.ts'
 import { type CapturedStack, captureStack } from '../stack-frames.ts'
+import { isAsyncMethod, isGetter, isReference, listOwnMethods, type Method } from '../values.ts'
 import {
   appendArguments,
   appendKey,
@@ -23,13 +25,11 @@ import {
   rootPath,
 } from './call-messages.ts'
 import type { ConnectionPool } from './connection-pool.ts'
-import { warnOfMissedCall } from './fake-usage.ts'
 import type { Access, FakeContext, MethodUse } from './method-use.ts'
 import { createProxy } from './proxy.ts'
 import { AbortableCall } from './signals/abortable-call.ts'
 import { findSignal } from './signals/signal-arguments.ts'
 import { type ConnectedFake, ValueTransfer } from './value-transfer.ts'
-import { isAsyncMethod, isGetter, isReference, listOwnMethods, type Method } from './values.ts'
 
 export class FakeClient {
   readonly proxy: object

@@ -4,15 +4,14 @@
 import { EventEmitter } from 'node:events'
 import { types } from 'node:util'
 import { classify } from '../../../simulator/data/kind.ts'
+import { readEntries } from '../entries.ts'
+import { Incarnation } from '../node/incarnation.ts'
 import {
   findFunctionLocation,
   listCapturedVariables,
   listPrivateFields,
   listProxyParts,
 } from '../report/hidden-values.ts'
-import { Incarnation } from '../run/incarnation.ts'
-import { readEntries } from './entries.ts'
-import { PrivateFieldReader } from './private-field-reader.ts'
 import {
   isClass,
   isMock,
@@ -20,7 +19,8 @@ import {
   isReference,
   listOwnMethods,
   listPrototypes,
-} from './values.ts'
+} from '../values.ts'
+import { PrivateFieldReader } from './private-field-reader.ts'
 
 /** Reading a function's variables takes about a millisecond. */
 const inspectedFunctionsMax = 60

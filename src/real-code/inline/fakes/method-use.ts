@@ -1,4 +1,5 @@
 import type { DiagnosticLevels } from '../../../simulator/kernel/diagnostics.ts'
+import type { FakeUsage } from '../checks/fake-usage.ts'
 import type { RunState } from '../run/run-state.ts'
 import type { CapturedStack } from '../stack-frames.ts'
 import type { MemberPath } from './call-messages.ts'
@@ -6,7 +7,6 @@ import type { Invocation } from './callbacks.ts'
 import type { ClassObserver } from './class-observer.ts'
 import type { FakeDocument } from './document.ts'
 import type { FakeDiscoveries } from './fake-discoveries.ts'
-import type { FakeUsage } from './fake-usage.ts'
 import type { Session } from './sessions.ts'
 import type { SharingCheck } from './sharing/sharing-check.ts'
 

@@ -1,9 +1,9 @@
 import { types } from 'node:util'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import { classify, isObject } from '../../../simulator/data/kind.ts'
+import { readEntries } from '../entries.ts'
 import { type Entry, listPrivateFields, listPrivateFieldsOfAll } from '../report/hidden-values.ts'
-import { readEntries } from './entries.ts'
-import { isPlatformObject } from './values.ts'
+import { isPlatformObject } from '../values.ts'
 
 /** Fewer objects are cheaper to read one by one. */
 const batchSizeMin = 8

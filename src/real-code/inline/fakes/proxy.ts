@@ -2,7 +2,7 @@ import { types } from 'node:util'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import { asProgram, leaveProgram } from '../programs/program-caller.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
-import { isMock } from './values.ts'
+import { isMock } from '../values.ts'
 
 interface ProxyHandlers {
   /** Returns what the caller sees of a property. */

@@ -4,8 +4,8 @@
 
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { runWithOwner } from '../run/ownership.ts'
+import type { Method } from '../values.ts'
 import type { ConnectionPool, PooledConnection } from './connection-pool.ts'
-import type { Method } from './values.ts'
 
 /** The calls of a transaction or of a checked-out connection. They keep their order. */
 export interface Session {

@@ -6,9 +6,9 @@
 import { isObject, listChildren } from '../../../simulator/data/kind.ts'
 import type { Diagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
+import { type Entries, listChangedKeys, readEntries } from '../entries.ts'
 import type { RunState } from '../run/run-state.ts'
 import type { ChangedReply, LoggedMessage } from './call-log.ts'
-import { type Entries, listChangedKeys, readEntries } from './entries.ts'
 import { listHeldObjects } from './held-objects.ts'
 
 /** An entry that an earlier run has written. */

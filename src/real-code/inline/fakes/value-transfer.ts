@@ -7,17 +7,9 @@ import { getOrCreate } from '../../../simulator/data/collections.ts'
 import { classify, isObject } from '../../../simulator/data/kind.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { isThenable } from '../../../simulator/node/step.ts'
+import type { Incarnation } from '../node/incarnation.ts'
 import { asProgram } from '../programs/program-caller.ts'
-import type { Incarnation } from '../run/incarnation.ts'
 import { getCurrentOwner, runWithOwner } from '../run/ownership.ts'
-import { isCommand } from './call-messages.ts'
-import { Callback, type CallbackRun } from './callbacks.ts'
-import type { ConnectionPool } from './connection-pool.ts'
-import { FakeDocument } from './document.ts'
-import { reachesAny } from './held-objects.ts'
-import type { Access, Attachments, FakeContext, MethodUse } from './method-use.ts'
-import { startSession, startsSession } from './sessions.ts'
-import { SharedValues } from './sharing/shared-values.ts'
 import {
   canCopy,
   copyValue,
@@ -30,7 +22,15 @@ import {
   mayBeRow,
   readField,
   watchFields,
-} from './values.ts'
+} from '../values.ts'
+import { isCommand } from './call-messages.ts'
+import { Callback, type CallbackRun } from './callbacks.ts'
+import type { ConnectionPool } from './connection-pool.ts'
+import { FakeDocument } from './document.ts'
+import { reachesAny } from './held-objects.ts'
+import type { Access, Attachments, FakeContext, MethodUse } from './method-use.ts'
+import { startSession, startsSession } from './sessions.ts'
+import { SharedValues } from './sharing/shared-values.ts'
 import { type Copier, WorkingCopy } from './working-copy.ts'
 
 /**

@@ -1,7 +1,7 @@
 // A caller's copy of some of a fake's data, whose changes can be written back: the arguments of a
 // callback, or a field of a document.
 
-import { deleteEntry, type Entries, listChangedKeys, readEntries, writeEntry } from './entries.ts'
+import { deleteEntry, type Entries, listChangedKeys, readEntries, writeEntry } from '../entries.ts'
 
 /** Each function reuses the objects in `copies`, and adds those that it creates. */
 export interface Copier {

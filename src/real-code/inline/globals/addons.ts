@@ -7,12 +7,12 @@ import { jestFile } from '../../../front-ends/simulated/jest/jest-state.ts'
 import { libraryRequire } from '../../../platform/compiler/files.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { findAddonPackage, isAddonAllowed } from '../../programs/addons/known-addons.ts'
+import { isInFinishHook } from '../body/run-ending.ts'
+import { isCalledByLoader } from '../module-loaders.ts'
+import { findCurrentNode, importOrderAdvice } from '../node/incarnation.ts'
+import { type AnyFunction, wrap } from '../node/wrappers.ts'
 import { findLeftoverCode } from '../real-sockets/leftover-code.ts'
-import { findCurrentNode, importOrderAdvice } from '../run/incarnation.ts'
-import { isInFinishHook } from '../run/run-ending.ts'
-import { isCalledByLoader } from './module-loaders.ts'
 import { wrapIfBetterSqlite3 } from './sqlite.ts'
-import { type AnyFunction, wrap } from './wrappers.ts'
 
 /** The option `addons` of the latest test. Tests run one after another. */
 let listedAddons: readonly string[] = []

@@ -4,9 +4,9 @@ import assert from 'node:assert'
 import { types } from 'node:util'
 import { noteAssertedValue } from '../checks/asserted-failures.ts'
 import { expectErrors } from '../checks/hidden-failures.ts'
-import type { Incarnation } from '../run/incarnation.ts'
+import type { Incarnation } from '../node/incarnation.ts'
+import { trapCallsInNodes, type VirtualFunction, wrap, wrapFunctions } from '../node/wrappers.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
-import { trapCallsInNodes, type VirtualFunction, wrap, wrapFunctions } from './wrappers.ts'
 
 /** Makes the end of a run wait for an assertion, as it does for `expect(…).rejects`. */
 export function trackAssertion({ run }: Incarnation, pending: unknown): Promise<unknown> {

@@ -2,7 +2,7 @@
 // replace. A node gets a stream with all the bytes in one chunk instead, as a program does.
 
 import { Blob } from 'node:buffer'
-import { wrapFunctions } from './wrappers.ts'
+import { wrapFunctions } from '../node/wrappers.ts'
 
 function createStream(blob: Blob): ReadableStream {
   return new ReadableStream({

@@ -6,8 +6,8 @@ import workerThreads from 'node:worker_threads'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import { emitDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
-import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
-import { type VirtualFunction, wrap, wrapFunctions, wrapGetter } from './wrappers.ts'
+import { findCurrentNode, type Incarnation } from '../node/incarnation.ts'
+import { type VirtualFunction, wrap, wrapFunctions, wrapGetter } from '../node/wrappers.ts'
 
 const advice = 'Replace it with a fake (see docs/recipes/browser-tabs.md).'
 

@@ -1,7 +1,7 @@
 // Reaches the parts of Node's built-in modules that a plain import does not.
 
 import type { Runtime } from 'node:inspector'
-import { post } from '../inspector.ts'
+import { post } from '../run/inspector.ts'
 import { withoutWarnings } from '../without-warnings.ts'
 
 /** Returns the native functions behind a module; `null` if this Node.js does not give them out. */

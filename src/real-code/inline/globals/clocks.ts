@@ -16,8 +16,8 @@ import {
   enforceDeterminismGuard,
   selfGuardingGlobals,
 } from '../../../simulator/simulation/determinism-guard.ts'
-import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
-import { type VirtualFunction, wrap, wrapFunctions, wrapGetter } from './wrappers.ts'
+import { findCurrentNode, type Incarnation } from '../node/incarnation.ts'
+import { type VirtualFunction, wrap, wrapFunctions, wrapGetter } from '../node/wrappers.ts'
 
 /** A node's uptime when it starts. It is above 0, which libraries take to mean "no timestamp". */
 const initialUptime = seconds(1)

@@ -3,8 +3,8 @@
 // handle works synchronously, and reports the result in the node's next event.
 
 import zlib from 'node:zlib'
+import { type VirtualFunction, wrapFunctions } from '../node/wrappers.ts'
 import { readWallClock } from './clocks.ts'
-import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 
 interface NativeHandle {
   writeSync(...args: unknown[]): void

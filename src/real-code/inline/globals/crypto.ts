@@ -9,10 +9,10 @@ import { type EntropySource, withEntropy } from '../../shared/crypto/entropy.ts'
 import { generateKeyPairSync, generateKeySync, sign } from '../../shared/crypto/seeded-keys.ts'
 import { subtleOperations } from '../../shared/crypto/subtle-operations.ts'
 import { THREAD_POOL_LATENCY } from '../../shared/machine.ts'
-import type { Incarnation } from '../run/incarnation.ts'
+import type { Incarnation } from '../node/incarnation.ts'
+import { type AnyFunction, type VirtualFunction, wrapFunctions } from '../node/wrappers.ts'
 import { ignoreLeaks } from '../run/ownership.ts'
 import { drawBytes } from './randomness.ts'
-import { type AnyFunction, type VirtualFunction, wrapFunctions } from './wrappers.ts'
 
 const { subtle } = nodeCrypto
 

@@ -8,13 +8,13 @@ import fs from 'node:fs'
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isInstalled } from '../../../platform/compiler/files.ts'
-import { type Incarnation, programAdvice } from '../run/incarnation.ts'
+import { isInFinishHook } from '../body/run-ending.ts'
+import { beginCacheWrite, isLoadingModule } from '../module-loaders.ts'
+import { type Incarnation, programAdvice } from '../node/incarnation.ts'
+import { wrapFunctions } from '../node/wrappers.ts'
 import { runOutsideNodes } from '../run/ownership.ts'
-import { isInFinishHook } from '../run/run-ending.ts'
 import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
-import { beginCacheWrite, isLoadingModule } from './module-loaders.ts'
 import { listFunctions } from './real-io.ts'
-import { wrapFunctions } from './wrappers.ts'
 
 const readers = new Set([
   'access',

@@ -4,7 +4,7 @@
 import os from 'node:os'
 import { machine } from '../../shared/machine.ts'
 import { listInterfaces } from '../../shared/sockets/addresses.ts'
-import { wrapFunctions, wrapGetter } from './wrappers.ts'
+import { wrapFunctions, wrapGetter } from '../node/wrappers.ts'
 
 /** Above Linux's limit, so that a node's id is never that of a real process. */
 const pidMin = 2 ** 22

@@ -6,8 +6,8 @@ import { fromKeys } from '../../../simulator/data/collections.ts'
 import { emitDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import { findUserFrames } from '../../../simulator/kernel/stack-frames.ts'
 import { consoleMethods } from '../../../simulator/simulation/simulated-console.ts'
-import type { Incarnation } from '../run/incarnation.ts'
-import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
+import type { Incarnation } from '../node/incarnation.ts'
+import { type VirtualFunction, wrapFunctions } from '../node/wrappers.ts'
 
 /**
  * What precedes a frame: the joint between the lines of a string in a logged object, or between the

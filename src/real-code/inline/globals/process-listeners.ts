@@ -1,10 +1,10 @@
 import { EventEmitter } from 'node:events'
-import { ErrorListeners, errorEvents } from '../run/error-listeners.ts'
-import { findCurrentNode, type Incarnation, programAdvice } from '../run/incarnation.ts'
+import { ErrorListeners, errorEvents } from '../node/error-listeners.ts'
+import { findCurrentNode, type Incarnation, programAdvice } from '../node/incarnation.ts'
+import { isListening } from '../node/node-network.ts'
+import { addTerminationListener, exit, exitByError } from '../node/termination.ts'
+import { type VirtualFunction, wrap, wrapFunctions } from '../node/wrappers.ts'
 import { ignoreLeaks } from '../run/ownership.ts'
-import { addTerminationListener, exit, exitByError } from '../run/termination.ts'
-import { isListening } from '../sockets/node-network.ts'
-import { type VirtualFunction, wrap, wrapFunctions } from './wrappers.ts'
 
 /** No real event can fire during a run, so a listener is harmless if it ends with its run. */
 const listen: VirtualFunction = (node, [name, listener]: [string, () => void], callOriginal) => {

@@ -6,12 +6,12 @@ import { posix, win32 } from 'node:path'
 import type { Random } from '../../../simulator/kernel/random.ts'
 import { formatUuid } from '../../shared/crypto/uuid.ts'
 import { startLocalWork } from '../../shared/loop/local-work.ts'
-import type { Incarnation } from '../run/incarnation.ts'
+import type { Incarnation } from '../node/incarnation.ts'
+import { type VirtualFunction, wrapFunctions } from '../node/wrappers.ts'
 import { runOutsideNodes } from '../run/ownership.ts'
 import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
 import { readWallClock } from './clocks.ts'
 import { getPoolStream, observeDraw } from './random-pools.ts'
-import { type VirtualFunction, wrapFunctions } from './wrappers.ts'
 
 type Bytes = ArrayBufferView | ArrayBuffer
 

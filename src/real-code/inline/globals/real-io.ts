@@ -7,10 +7,10 @@ import dgram from 'node:dgram'
 import dns from 'node:dns'
 import net from 'node:net'
 import v8 from 'node:v8'
-import { findCurrentNode, programAdvice, realWorldAdvice } from '../run/incarnation.ts'
+import { isCalledByLoader } from '../module-loaders.ts'
+import { findCurrentNode, programAdvice, realWorldAdvice } from '../node/incarnation.ts'
+import { wrap, wrapFunctions } from '../node/wrappers.ts'
 import { withoutWarnings } from '../without-warnings.ts'
-import { isCalledByLoader } from './module-loaders.ts'
-import { wrap, wrapFunctions } from './wrappers.ts'
 
 /** Lists the names of a module's functions, without its classes. Reads no lazy getters. */
 export function listFunctions(module: object): string[] {

@@ -12,10 +12,10 @@ import {
   mayHaveLoadedUserModules,
 } from '../../../front-ends/simulated/vitest/vitest-state.ts'
 import { findTemporal } from '../../../platform/corpus/region/temporal.ts'
-import { idleListeners, post, setBreakpoint } from '../inspector.ts'
-import { type Incarnation, importOrderAdvice } from '../run/incarnation.ts'
+import { type Incarnation, importOrderAdvice } from '../node/incarnation.ts'
+import { findUndiciAdvice, isDrawingMasks } from '../run/early-undici.ts'
+import { idleListeners, post, setBreakpoint } from '../run/inspector.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
-import { findUndiciAdvice, isDrawingMasks } from '../sockets/early-undici.ts'
 import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
 
 /** If the wrappers are installed first, no module can have saved an original. */

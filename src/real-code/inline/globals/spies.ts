@@ -3,11 +3,11 @@
 // vitest and Jest number all calls of all spies, which tells the three kinds apart.
 
 import { usedUpAdvice } from '../checks/first-runs.ts'
-import type { Incarnation } from '../run/incarnation.ts'
+import type { Incarnation } from '../node/incarnation.ts'
+import { type AnyFunction, trapCallsInNodes, wrap } from '../node/wrappers.ts'
 import { cleanups, getCurrentOwner, isTrackingOwners } from '../run/ownership.ts'
 import { captureStack, findUserFrame } from '../stack-frames.ts'
 import { WeakList } from '../weak-list.ts'
-import { type AnyFunction, trapCallsInNodes, wrap } from './wrappers.ts'
 
 /** A spy's lists with one item for each call. */
 const columns = [

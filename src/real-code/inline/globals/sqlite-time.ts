@@ -13,7 +13,7 @@ import {
   type FunctionEngine,
   type SqlEnvironment,
 } from '../../shared/sqlite/virtual-functions.ts'
-import { findCurrentNode } from '../run/incarnation.ts'
+import { findCurrentNode } from '../node/incarnation.ts'
 import { runOutsideNodes } from '../run/ownership.ts'
 import { drawBytes } from './randomness.ts'
 

@@ -16,15 +16,15 @@ import {
   splitScript,
   TRANSACTION_VERBS,
 } from '../../shared/sqlite/statements.ts'
+import { isInFinishHook } from '../body/run-ending.ts'
+import { findCurrentNode, importOrderAdvice } from '../node/incarnation.ts'
+import { wrap } from '../node/wrappers.ts'
 import { findExitListener } from '../real-sockets/exit-listeners.ts'
 import { findLeftoverCode, type SimulatedCode } from '../real-sockets/leftover-code.ts'
-import { findCurrentNode, importOrderAdvice } from '../run/incarnation.ts'
 import { runOutsideNodes } from '../run/ownership.ts'
-import { isInFinishHook } from '../run/run-ending.ts'
 import { withoutWarnings } from '../without-warnings.ts'
 import { syncPrefixedExports } from './builtin-modules.ts'
 import { VirtualTime } from './sqlite-time.ts'
-import { wrap } from './wrappers.ts'
 
 /** The members that either library has. */
 interface RealDatabase {

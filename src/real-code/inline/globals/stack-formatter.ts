@@ -1,5 +1,5 @@
+import { wrap } from '../node/wrappers.ts'
 import { runOutsideNodes } from '../run/ownership.ts'
-import { wrap } from './wrappers.ts'
 
 /**
  * Keeps the formatter of stack traces out of the simulation. That of `source-map-support`, which

@@ -18,8 +18,8 @@ import {
   type WaitOptions,
 } from '../../shared/timer-rules.ts'
 import { noteTimerOrigin } from '../checks/timer-origins.ts'
-import { findCurrentNode, type Incarnation } from '../run/incarnation.ts'
-import { type VirtualFunction, wrap, wrapFunctions } from './wrappers.ts'
+import { findCurrentNode, type Incarnation } from '../node/incarnation.ts'
+import { type VirtualFunction, wrap, wrapFunctions } from '../node/wrappers.ts'
 
 type TimerKind = 'setTimeout' | 'setInterval' | 'setImmediate'
 

@@ -3,8 +3,8 @@
 
 import vm from 'node:vm'
 import { findTemporal } from '../../../platform/corpus/region/temporal.ts'
-import { findCurrentNode } from '../run/incarnation.ts'
-import { wrap } from './wrappers.ts'
+import { findCurrentNode } from '../node/incarnation.ts'
+import { wrap } from '../node/wrappers.ts'
 
 export function wrapVmContexts(): void {
   // All of Node's functions that run code in another context call this method.

@@ -7,9 +7,9 @@ import { jestFile } from '../../../front-ends/simulated/jest/jest-state.ts'
 import { assert } from '../../../simulator/kernel/errors.ts'
 import type { AnyMessage } from '../../../simulator/node/context.ts'
 import type { Boundary, FakeCaller } from '../../shared/fakes/boundary.ts'
-import type { FakeUsage } from '../fakes/fake-usage.ts'
+import type { FakeUsage } from '../checks/fake-usage.ts'
+import { Incarnation } from '../node/incarnation.ts'
 import type { NodeDescriber } from '../report/node-describer.ts'
-import { Incarnation } from '../run/incarnation.ts'
 import {
   getActiveOwner,
   type Owner,

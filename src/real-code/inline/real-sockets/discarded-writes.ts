@@ -2,7 +2,7 @@
 // alone: an `error` event would make the client reconnect, or throw where nobody listens.
 
 import { UsageError } from '../../../simulator/kernel/errors.ts'
-import { wrap } from '../globals/wrappers.ts'
+import { wrap } from '../node/wrappers.ts'
 import { getOwner, isTrackingOwners } from '../run/ownership.ts'
 import { runAsEventOf } from './causes.ts'
 import type { RealConnection } from './real-connection.ts'

@@ -7,7 +7,7 @@
 import dgram from 'node:dgram'
 import { type LookupFunction, Server, Socket } from 'node:net'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
-import type { AnyFunction } from '../globals/wrappers.ts'
+import type { AnyFunction } from '../node/wrappers.ts'
 import { isTrackingOwners } from '../run/ownership.ts'
 
 /** Unaffected by fake timers that a test installs later. */

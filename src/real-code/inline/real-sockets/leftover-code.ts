@@ -2,8 +2,8 @@
 // That code resumes after its run, where no node owns it, and must still change nothing real.
 
 import { UsageError } from '../../../simulator/kernel/errors.ts'
-import { isCacheWriter } from '../globals/module-loaders.ts'
-import type { Incarnation } from '../run/incarnation.ts'
+import { isCacheWriter } from '../module-loaders.ts'
+import type { Incarnation } from '../node/incarnation.ts'
 import { clearCause, isCausedByRun } from './causes.ts'
 
 /** A node, or code that a run has left behind. */

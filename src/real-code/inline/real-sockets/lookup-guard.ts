@@ -3,7 +3,7 @@
 import dns from 'node:dns'
 import { isIP } from 'node:net'
 import { hostname } from 'node:os'
-import type { AnyFunction } from '../globals/wrappers.ts'
+import type { AnyFunction } from '../node/wrappers.ts'
 import { isTrackingOwners } from '../run/ownership.ts'
 import { isHermetic, reportRefusal } from './hermetic-mode.ts'
 

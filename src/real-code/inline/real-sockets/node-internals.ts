@@ -5,7 +5,7 @@ import { EventEmitter } from 'node:events'
 import { Socket } from 'node:net'
 import { clearTimeout, setTimeout } from 'node:timers'
 import { libraryRequire } from '../../../platform/compiler/files.ts'
-import { readPrivateField } from '../sockets/node-network.ts'
+import { readPrivateField } from '../node/node-network.ts'
 
 /** An `import` would also evaluate the modules' lazy exports. */
 const http = libraryRequire('node:http') as typeof import('node:http')

@@ -9,8 +9,8 @@ import { captureFrames, toFilePath } from '../../../platform/corpus/caller.ts'
 import { type FileScope, findFileScope } from '../../../platform/file-scope.ts'
 import { libraryRoot } from '../../../platform/package-paths.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
-import { type AnyFunction, wrap } from '../globals/wrappers.ts'
-import { findCurrentNode, realWorldAdvice } from '../run/incarnation.ts'
+import { findCurrentNode, realWorldAdvice } from '../node/incarnation.ts'
+import { type AnyFunction, wrap } from '../node/wrappers.ts'
 import { describeOptOut, isHermetic, reportRefusal } from './hermetic-mode.ts'
 
 /** Unaffected by fake timers that a test installs later. */

@@ -5,7 +5,7 @@
 import type { Debugger, Runtime, Session } from 'node:inspector'
 import { types } from 'node:util'
 import { readCode } from '../../../simulator/data/source-text.ts'
-import { post } from '../inspector.ts'
+import { post } from '../run/inspector.ts'
 import { ignoreLeaks, runOutsideNodes } from '../run/ownership.ts'
 
 export type Entry = readonly [name: string, value: unknown]

@@ -9,8 +9,8 @@ import { printingWalk, RepeatFinder } from '../../../simulator/data/graph.ts'
 import { className, type Fields, isObject, isTemporal } from '../../../simulator/data/kind.ts'
 import { describeBytes } from '../../../simulator/trace/binary-text.ts'
 import { hideCredentials } from '../../../simulator/trace/credentials.ts'
-import { isEmitterField } from '../fakes/entries.ts'
-import { hasBehaviour, isClassInstance, readField } from '../fakes/values.ts'
+import { isEmitterField } from '../entries.ts'
+import { hasBehaviour, isClassInstance, readField } from '../values.ts'
 import { listPrivateFields, mayHavePrivateFields } from './hidden-values.ts'
 
 /** The items of a list or set, or the fields of any other object. Their objects are the originals. */

@@ -13,8 +13,8 @@ import {
 import { clearImmediate, clearTimeout } from 'node:timers'
 import { withoutDeterminismGuard } from '../../../simulator/simulation/determinism-guard.ts'
 import type { ContinuationCounter } from '../../shared/loop/continuation-counter.ts'
-import { isDrawingMasks } from '../sockets/early-undici.ts'
 import { captureStack } from '../stack-frames.ts'
+import { isDrawingMasks } from './early-undici.ts'
 import { discardMicrotasks, drainMicrotasks, isDiscarding } from './microtasks.ts'
 
 /** The owner of running code: a node between one start and the next crash. */

@@ -8,8 +8,8 @@ import {
   createUndiciError,
   RESPONSE_TIMEOUT_MS,
 } from '../../shared/http/undici-errors.ts'
-import { getDeadlines } from '../run/deadlines.ts'
-import type { Incarnation } from '../run/incarnation.ts'
+import { getDeadlines } from '../node/deadlines.ts'
+import type { Incarnation } from '../node/incarnation.ts'
 import { socketObserver } from './net.ts'
 
 /** Options of a dispatcher or of one request, in ms. 0 stands for no limit. */

@@ -9,8 +9,8 @@ import { dirname, join } from 'node:path'
 import { jestFile } from '../../../front-ends/simulated/jest/jest-state.ts'
 import { libraryRequire } from '../../../platform/compiler/files.ts'
 import { fromKeys, getOrCreate } from '../../../simulator/data/collections.ts'
-import { type VirtualFunction, wrapFunctions } from '../globals/wrappers.ts'
-import type { Incarnation } from '../run/incarnation.ts'
+import type { Incarnation } from '../node/incarnation.ts'
+import { type VirtualFunction, wrapFunctions } from '../node/wrappers.ts'
 
 interface SubchannelPool {
   getOrCreateSubchannel(...args: unknown[]): unknown

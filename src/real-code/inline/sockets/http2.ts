@@ -11,11 +11,11 @@ import { preface } from '../../../simulator/trace/wire/http2.ts'
 import { createHttp2, definePromiseForm, type Http2Module } from '../../programs/http2/http2.ts'
 import { grpcPackage, grpcTlsAdvice } from '../../shared/http2/grpc-package.ts'
 import { unsupportedAdvice } from '../../shared/http2/host.ts'
-import { type VirtualFunction, wrapFunctions } from '../globals/wrappers.ts'
-import { findCurrentNode } from '../run/incarnation.ts'
+import { findCurrentNode } from '../node/incarnation.ts'
+import { SocketHandle } from '../node/socket-handle.ts'
+import { type VirtualFunction, wrapFunctions } from '../node/wrappers.ts'
 import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
 import { guardOptions } from './option-guards.ts'
-import { SocketHandle } from './socket-handle.ts'
 
 /** An `import` would also evaluate the module's lazy exports. */
 const realModule = libraryRequire('node:http2') as typeof import('node:http2')

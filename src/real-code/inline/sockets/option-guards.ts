@@ -2,7 +2,7 @@
 
 import { mapValues } from '../../../simulator/data/collections.ts'
 import { createOptionCheck } from '../../shared/refused-options.ts'
-import type { VirtualFunction } from '../globals/wrappers.ts'
+import type { VirtualFunction } from '../node/wrappers.ts'
 
 /** @param prefix precedes a function's name, as in `net.Socket#` */
 export function guardOptions(

@@ -6,8 +6,8 @@ import type { Socket } from 'node:net'
 import { formatTime, type Micros, ms } from '../../../simulator/kernel/time.ts'
 import { findCheckAfter, selectRequestLimit } from '../../shared/http/request-timeouts.ts'
 import { createStacklessError } from '../../shared/system-error.ts'
-import { getDeadlines } from '../run/deadlines.ts'
-import type { Incarnation } from '../run/incarnation.ts'
+import { getDeadlines } from '../node/deadlines.ts'
+import type { Incarnation } from '../node/incarnation.ts'
 
 /** Node's parser of one connection. It resets both callbacks before it reuses the parser. */
 interface Parser {

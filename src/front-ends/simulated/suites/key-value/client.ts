@@ -1,9 +1,9 @@
-import { runAsOperation } from '../../../../real-code/inline/run/async-sources.ts'
 import {
   findCurrentNode,
   type Incarnation,
   wakeUpTimer,
-} from '../../../../real-code/inline/run/incarnation.ts'
+} from '../../../../real-code/inline/node/incarnation.ts'
+import { runAsOperation } from '../../../../real-code/inline/run/async-sources.ts'
 import type { NodeHandle, Sim } from '../../../../real-code/inline/sim-interface.ts'
 import { appendTo } from '../../../../simulator/data/collections.ts'
 import { UsageError } from '../../../../simulator/kernel/errors.ts'

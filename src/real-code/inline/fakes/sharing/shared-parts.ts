@@ -1,8 +1,8 @@
 // What `SharedValues` records of each instance that is not copied, and of each object in it.
 
 import { classify, isObject } from '../../../../simulator/data/kind.ts'
-import { type Entries, listChangedKeys } from '../entries.ts'
-import { hasBehaviour, listPrototypes } from '../values.ts'
+import { type Entries, listChangedKeys } from '../../entries.ts'
+import { hasBehaviour, listPrototypes } from '../../values.ts'
 
 /**
  * What is known about the purpose of a change.

@@ -8,10 +8,18 @@ import { getOrCreate, increment } from '../../../../simulator/data/collections.t
 import { classify, className, isObject } from '../../../../simulator/data/kind.ts'
 import type { DiagnosticLevels } from '../../../../simulator/kernel/diagnostics.ts'
 import type { UsageError } from '../../../../simulator/kernel/errors.ts'
-import { findCurrentNode } from '../../run/incarnation.ts'
+import { type Entries, listChangedKeys, readEntries } from '../../entries.ts'
+import { findCurrentNode } from '../../node/incarnation.ts'
 import type { RunState } from '../../run/run-state.ts'
+import {
+  hasBehaviour,
+  isAsyncMethod,
+  isGetter,
+  isHandle,
+  isPlatformObject,
+  listOwnMethods,
+} from '../../values.ts'
 import type { ClassObserver } from '../class-observer.ts'
-import { type Entries, listChangedKeys, readEntries } from '../entries.ts'
 import {
   canReadHiddenValues,
   findHeld,
@@ -21,14 +29,6 @@ import {
   readPrivateFields,
 } from '../held-objects.ts'
 import { PrivateFieldReader } from '../private-field-reader.ts'
-import {
-  hasBehaviour,
-  isAsyncMethod,
-  isGetter,
-  isHandle,
-  isPlatformObject,
-  listOwnMethods,
-} from '../values.ts'
 import {
   createInstance,
   createPart,

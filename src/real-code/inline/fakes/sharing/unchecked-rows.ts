@@ -5,9 +5,9 @@
 import { increment } from '../../../../simulator/data/collections.ts'
 import { className, isObject } from '../../../../simulator/data/kind.ts'
 import { DiagnosticSet } from '../../../../simulator/kernel/diagnostics.ts'
-import { readEntries } from '../entries.ts'
+import { readEntries } from '../../entries.ts'
+import { hasBehaviour, isPlatformObject } from '../../values.ts'
 import { listClosureState, readPrivateFields } from '../held-objects.ts'
-import { hasBehaviour, isPlatformObject } from '../values.ts'
 import { createMethodNote, createProxyNote, type Subject } from './sharing-messages.ts'
 
 const examinationsMax = 16

@@ -3,8 +3,8 @@
 import { types } from 'node:util'
 import { classify, isObject } from '../../../../simulator/data/kind.ts'
 import { listCapturedVariables, mayHavePrivateFields } from '../../report/hidden-values.ts'
+import { isClass, listOwnMethods, listPrototypes } from '../../values.ts'
 import type { AbortReaction } from '../fake-discoveries.ts'
-import { isClass, listOwnMethods, listPrototypes } from '../values.ts'
 
 /** The prototypes that were found again in a later run, or not at all. */
 const lastingPrototypes = new WeakSet<object>()

@@ -3,7 +3,7 @@
 // starts again with that knowledge.
 
 import { seconds } from '../../../../simulator/kernel/time.ts'
-import { type Incarnation, wakeUpTimer } from '../../run/incarnation.ts'
+import { type Incarnation, wakeUpTimer } from '../../node/incarnation.ts'
 import { runWithOwner } from '../../run/ownership.ts'
 import type { AbortReaction, FakeDiscoveries } from '../fake-discoveries.ts'
 import type { SignalUse } from './signal-use.ts'

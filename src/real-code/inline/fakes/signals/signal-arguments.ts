@@ -1,8 +1,8 @@
 import { builtInName, classify, isObject } from '../../../../simulator/data/kind.ts'
 import { readCode } from '../../../../simulator/data/source-text.ts'
 import { asProgram } from '../../programs/program-caller.ts'
+import { type Method, readField } from '../../values.ts'
 import type { MethodUse } from '../method-use.ts'
-import { type Method, readField } from '../values.ts'
 
 const signalFields = ['signal', 'abortSignal']
 

@@ -3,8 +3,8 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { getOrCreate } from '../../../../simulator/data/collections.ts'
-import { wrap } from '../../globals/wrappers.ts'
-import type { Incarnation } from '../../run/incarnation.ts'
+import type { Incarnation } from '../../node/incarnation.ts'
+import { wrap } from '../../node/wrappers.ts'
 import { getCurrentOwner, runWithOwner } from '../../run/ownership.ts'
 import type { RunState } from '../../run/run-state.ts'
 

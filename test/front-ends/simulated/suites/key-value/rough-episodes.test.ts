@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { loadVariant } from '../../../../../bench/stores/variants.mjs'
-import { findCurrentNode } from '../../../../../src/real-code/inline/run/incarnation.ts'
+import { findCurrentNode } from '../../../../../src/real-code/inline/node/incarnation.ts'
 import type { FaultLog } from '../../../../../src/simulator/simulation/faults/fault-log.ts'
 import { catchFailure } from '../../../../real-code/inline/run-once.ts'
 import {

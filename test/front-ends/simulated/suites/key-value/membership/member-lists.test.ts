@@ -2,7 +2,7 @@ import { seconds } from 'lightcone'
 import { program } from 'lightcone/host'
 import { describe, expect, it } from 'vitest'
 import { describePass } from '../../../../../../src/front-ends/simulated/suites/key-value/pass-report.ts'
-import { findCurrentNode } from '../../../../../../src/real-code/inline/run/incarnation.ts'
+import { findCurrentNode } from '../../../../../../src/real-code/inline/node/incarnation.ts'
 import { check, fail, only } from '../stores.ts'
 import { createLoggedStore, refuse, selectRun } from './stores.ts'
 

@@ -6,7 +6,7 @@ import {
   episodes,
 } from '../../../../../../src/front-ends/simulated/suites/key-value/episodes.ts'
 import { StoreRun } from '../../../../../../src/front-ends/simulated/suites/key-value/store-run.ts'
-import { findCurrentNode } from '../../../../../../src/real-code/inline/run/incarnation.ts'
+import { findCurrentNode } from '../../../../../../src/real-code/inline/node/incarnation.ts'
 import { listKeys } from '../../../../../simulator/kernel/emitted-diagnostics.ts'
 import { check, fail } from '../stores.ts'
 import { createLoggedStore, type Entry, refuse, selectRun } from './stores.ts'

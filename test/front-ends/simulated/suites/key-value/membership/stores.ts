@@ -1,6 +1,6 @@
 // A store whose data is on a router, so that only the suite's calls matter, and a log of those calls.
 
-import { findCurrentNode } from '../../../../../../src/real-code/inline/run/incarnation.ts'
+import { findCurrentNode } from '../../../../../../src/real-code/inline/node/incarnation.ts'
 
 export interface Entry {
   readonly type: 'start' | 'request' | 'call' | 'return'
