@@ -2,6 +2,8 @@
  * `lightcone/databases`: the installed PostgreSQL and Redis as nodes, on virtual time.
  */
 
+import { detectVitest } from '../front-ends/simulated/vitest/vitest-runner.ts'
+
 export {
   type Postgres,
   type PostgresOptions,
@@ -10,3 +12,5 @@ export {
   type RedisOptions,
   redis,
 } from '../real-code/databases/databases.ts'
+
+detectVitest()

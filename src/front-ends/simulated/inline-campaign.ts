@@ -71,6 +71,7 @@ import { CampaignForecast } from './scheduling/campaign-forecast.ts'
 import { CampaignLimits } from './scheduling/campaign-limits.ts'
 import type { PausingSequence } from './scheduling/time-slices.ts'
 import type { SimulatedOptions } from './simulated-options.ts'
+import { mayHaveLoadedUserModules } from './vitest/vitest-state.ts'
 
 /** An array with the `Run` of each seed, as in `result[0].hash`, and the counts of the whole test. */
 export interface SimulatedResult extends ReadonlyArray<Run> {
@@ -92,6 +93,9 @@ export interface SimulatedResult extends ReadonlyArray<Run> {
 
 /** After this many runs, faults have usually left in modules whatever state they can. */
 const earlyRecheck = 32
+
+/** If the wrappers are installed first, no module can have saved an original. */
+const isLoadedLate = mayHaveLoadedUserModules()
 
 type RunOptions = Parameters<RunExecutor>[0]
 
@@ -407,7 +411,8 @@ export class InlineCampaign {
   }
 
   private requireRepeatable(run: Run): void {
-    const repeated = detectSavedReferences(() => this.execute({ plan: run.plan, record: true }))
+    const repeat = () => this.execute({ plan: run.plan, record: true })
+    const repeated = isLoadedLate ? detectSavedReferences(repeat) : repeat()
     requireSameRun(run, repeated)
     const lists = this.checkedLists.get(run)
     if (lists && this.checkedLists.get(repeated)!.hasGrownSince(lists))

@@ -12,11 +12,7 @@ import {
   runsToEndTime,
 } from '../../real-code/inline/body/fault-ending.ts'
 import { addOperations, checkOperations } from '../../real-code/inline/body/operations.ts'
-import {
-  type NodeDeclaration,
-  TestRun,
-  testNodeName,
-} from '../../real-code/inline/body/test-run.ts'
+import { type NodeDeclaration, TestRun } from '../../real-code/inline/body/test-run.ts'
 import { trackContinuations } from '../../real-code/inline/checks/continuations.ts'
 import {
   listSynchronousFakes,
@@ -46,6 +42,7 @@ import {
   RunState,
   type StackTraces,
   terminationName,
+  testNodeName,
 } from '../../real-code/inline/run/run-state.ts'
 import type { Sim } from '../../real-code/inline/sim-interface.ts'
 import type { Change } from '../../simulator/data/change.ts'

@@ -1,12 +1,12 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
-import { replaceDefaultTimeout } from '../../front-ends/simulated/vitest/vitest-state.ts'
 import { resolveLibraryModule } from '../../platform/package-paths.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { NodeSpec } from '../../simulator/node/definition.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { internalFolders } from '../inline/real-sockets/real-connection.ts'
 import { getCurrentOwner } from '../inline/run/ownership.ts'
+import { testRunner } from '../inline/run/test-runner.ts'
 import { createDatabaseNode } from './database-node.ts'
 import type { ServerType } from './driver.ts'
 import { postgresType } from './postgres/postgres-driver.ts'
@@ -124,7 +124,7 @@ async function startDatabase(type: ServerType, { setup = '', ...options }: Postg
     throw new UsageError(`${kind}() needs Unix sockets and signals. On Windows, run it in WSL.`, {
       code: 'unsupported-feature',
     })
-  replaceDefaultTimeout(testTimeoutMs)
+  testRunner.replaceDefaultTimeout?.(testTimeoutMs)
   const file = resolveLibraryModule('real-code/databases/server-worker')
   const worker = new Worker(file, { workerData: { kind, options }, execArgv: [] })
   const [server] = await once(worker, 'message').catch(({ message }) => {

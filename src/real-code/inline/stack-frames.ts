@@ -81,3 +81,23 @@ export function formatFrame(frame: string | undefined): string | null {
   if (!parsed.path.includes('/node_modules/')) reportedFiles.add(parsed.path)
   return parsed.location
 }
+
+/** Creates an error whose stack trace is that of the call that it rejects, if one was captured. */
+export function createRejection(name: string, text: string, origin: CapturedStack | null): Error {
+  const { stackTraceLimit } = Error
+  Error.stackTraceLimit = 0
+  const error = Object.assign(new Error(text), { name })
+  Error.stackTraceLimit = stackTraceLimit
+  // Formatted on demand: that is slow, and most of these errors are caught and never read.
+  let stack: string | undefined
+  return Object.defineProperty(error, 'stack', {
+    configurable: true,
+    get() {
+      stack ??= [`${name}: ${text}`, ...listUserAndPackageFrames(origin ?? {})].join('\n')
+      return stack
+    },
+    set(replacement: string) {
+      stack = replacement
+    },
+  })
+}

@@ -1,5 +1,5 @@
 import { refuseSharedQueue } from '../../../real-code/inline/body/dropped-timers.ts'
-import { type TestRun, testNodeName } from '../../../real-code/inline/body/test-run.ts'
+import type { TestRun } from '../../../real-code/inline/body/test-run.ts'
 import { thenableAdvice } from '../../../real-code/inline/node/incarnation.ts'
 import {
   describeBusyConnections,
@@ -10,6 +10,7 @@ import {
   listPendingAwaits,
   type PendingAwait,
 } from '../../../real-code/inline/report/pending-awaits.ts'
+import { testNodeName } from '../../../real-code/inline/run/run-state.ts'
 import { formatFrame } from '../../../real-code/inline/stack-frames.ts'
 import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
 import { ignoreAsyncWork } from '../../../simulator/simulation/isolation/async-work.ts'

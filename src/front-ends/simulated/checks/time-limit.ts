@@ -1,8 +1,12 @@
 // A test that needs more time than the option `until` gives it ends just like one that hangs. One
 // more run, without that limit, tells the two apart.
 
-import { type TestRun, testNodeName } from '../../../real-code/inline/body/test-run.ts'
-import { type LongerWait, terminationName } from '../../../real-code/inline/run/run-state.ts'
+import type { TestRun } from '../../../real-code/inline/body/test-run.ts'
+import {
+  type LongerWait,
+  terminationName,
+  testNodeName,
+} from '../../../real-code/inline/run/run-state.ts'
 import { isServiceFaults } from '../../../simulator/faults/service-faults.ts'
 import { formatTime, type Micros, minutes } from '../../../simulator/kernel/time.ts'
 import {

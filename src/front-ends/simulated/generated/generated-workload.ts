@@ -14,6 +14,7 @@ import {
   type Operations,
   type Shrink,
 } from '../../../failures/plans/generated-operations.ts'
+import { isCommand } from '../../../real-code/inline/generated/commands.ts'
 import {
   CommandRuns,
   computeDigest,
@@ -33,7 +34,7 @@ import {
   drawWorkload,
   type Sample,
 } from '../../testing/fast-check/sampling.ts'
-import { isCommand, listCommandShrinks, listRemovals } from './nested-commands.ts'
+import { listCommandShrinks, listRemovals } from './nested-commands.ts'
 
 /** A generated list, and how to generate it again. */
 interface Derived extends Sample<unknown>, Pick<OperationReference, 'seed' | 'path'> {

@@ -5,18 +5,11 @@
 // the context, and the wanted result is picked from the shrinks of the whole arbitrary. Everything
 // around the list, such as a `.map` or a `.filter`, thus still applies.
 
+import { type CommandWrapper, isCommand } from '../../../real-code/inline/generated/commands.ts'
 import { mapValues } from '../../../simulator/data/collections.ts'
 import { classify, isObject } from '../../../simulator/data/kind.ts'
 import { listObjects } from '../../testing/fast-check/long-lists.ts'
 import type { Arbitrary, Sample } from '../../testing/fast-check/sampling.ts'
-
-/** What `fc.commands` wraps around each command. */
-export interface CommandWrapper {
-  readonly cmd: object
-  hasRan: boolean
-  run(model: unknown, real: unknown): unknown
-  clone(): CommandWrapper
-}
 
 /** The context of a value of `fc.commands`. */
 interface ListContext {
@@ -27,18 +20,9 @@ interface ListContext {
 /** Returns `undefined` if the enclosing arbitraries do not allow the result. */
 type LazyShrink = () => Sample<unknown> | undefined
 
-export function isCommand(item: unknown): item is CommandWrapper {
-  return isObject(item) && 'cmd' in item && 'hasRan' in item && 'run' in item
-}
-
 /** Lists the commands of `fc.commands` in generated operations, at any depth. */
 export function listCommands(operations: readonly unknown[]): CommandWrapper[] {
   return listObjects(operations).filter(isCommand)
-}
-
-/** Whether a value is one of `fc.commands`. */
-export function isCommandList(value: unknown): value is Iterable<CommandWrapper> {
-  return isObject(value) && 'metadataForReplay' in value && Symbol.iterator in value
 }
 
 /** Lists what remains of a list without each of its chunks, from the largest and the last. */

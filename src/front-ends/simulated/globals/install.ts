@@ -36,7 +36,8 @@ import { wrapFakeTimers } from '../vitest/fake-timers.ts'
 import { wrapPolling } from '../vitest/polling.ts'
 import { refuseSnapshotFiles } from '../vitest/snapshots.ts'
 import { wrapTestContexts } from '../vitest/test-context.ts'
-import { findVitestExports } from '../vitest/vitest-state.ts'
+import { detectVitest } from '../vitest/vitest-runner.ts'
+import { findCustomMatcherError, findVitestExports } from '../vitest/vitest-state.ts'
 
 /**
  * Wraps the globals for timers, clocks, randomness, I/O and output, so that code inside
@@ -46,6 +47,7 @@ export function installGlobals(): void {
   const runtimeError = createRuntimeError(process.versions, 'inline tests')
   if (runtimeError !== null) throw runtimeError
   refuseJestSandbox()
+  detectVitest()
   watchBackgroundTimers()
   wrapTimers()
   wrapClocks()
@@ -80,7 +82,7 @@ export function installGlobals(): void {
   wrapTestContexts()
   const vi = findVitestExports()?.vi
   if (vi !== undefined) trackSpies(vi)
-  observeAssertionErrors()
+  observeAssertionErrors(findCustomMatcherError())
   wrapRaces()
   wrapUnhookedCallbacks()
   jestFile?.wrapGlobals()

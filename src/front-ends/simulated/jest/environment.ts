@@ -22,11 +22,14 @@ import {
   enterHermeticMode,
   leaveHermeticMode,
 } from '../../../real-code/inline/real-sockets/hermetic-mode.ts'
+import { plainRunner } from '../../../real-code/inline/run/test-runner.ts'
 import { type CurrentTest, setTestFinder } from '../../testing/current-test.ts'
 import { bridgeName } from '../checks/assertion-coverage.ts'
 import { installGlobals } from '../globals/install.ts'
 import { watchTestFile } from '../saved/test-file-end.ts'
+import { AssertionCount } from '../vitest/assertion-count.ts'
 import { fakeTimerAdvice } from '../vitest/fake-timers.ts'
+import { countAssertions } from '../vitest/vitest-state.ts'
 import { exportCondition, loaderKey } from './entry-loader.ts'
 import { observeJestExpect } from './expect-calls.ts'
 import {
@@ -152,12 +155,19 @@ export default class LightconeEnvironment extends BaseEnvironment {
     refuseFakeTimers(this.fakeTimersModern)
     const { collectCoverage, coverageProvider } = config.globalConfig
     setJestFile({
+      ...plainRunner,
       path: this.#file,
       onEnd: (check) => this.#fileChecks.push(check),
       onTestPassed: (check) => this.#testChecks.push(check),
       hasV8Coverage: collectCoverage && coverageProvider === 'v8',
-      sandbox,
+      globals: sandbox,
+      loadsLightconeFirst: true,
       require: (path) => sandboxRequire(path),
+      // The sandbox has its own `node:module`, which a test may have mocked.
+      getModuleCache: () =>
+        (Object(sandboxRequire('node:module')).createRequire?.(this.#file) ?? libraryRequire).cache,
+      countAssertions,
+      beginAssertionCount: (run, test) => new AssertionCount(run, test),
       nameCurrentCall: () => this.#nameCurrentCall(),
       listRunningTests: () => this.#runningTests.list(),
       wrapGlobals: () => wrapSandbox(sandbox),

@@ -1,6 +1,11 @@
 // What `simulated()` knows of Jest. The environment supplies it, so nothing here loads Jest.
 
 import type { FailureRecord } from '../../../failures/replay/failure-record.ts'
+import {
+  plainRunner,
+  setTestRunner,
+  type TestRunner,
+} from '../../../real-code/inline/run/test-runner.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import type { RunningTest } from '../running-test.ts'
 import { missingPresetMessage } from './entry-loader.ts'
@@ -51,11 +56,7 @@ export interface RunnerFile extends TestFile {
 }
 
 /** The test file that Jest is running. */
-export interface JestFile extends RunnerFile {
-  readonly hasV8Coverage: boolean
-  readonly sandbox: typeof globalThis
-  /** Returns the test file's own copy of a module. */
-  require(path: string): unknown
+export interface JestFile extends RunnerFile, TestRunner {
   /** Returns `null` if the current test is unknown, as among concurrent tests. */
   nameCurrentCall(): CallName | null
   /** Also wraps what has replaced a global since the last call, such as fake timers. */
@@ -68,6 +69,7 @@ export let jestFile: JestFile | undefined
 
 export function setJestFile(file: JestFile | undefined): void {
   jestFile = file
+  setTestRunner(file ?? plainRunner)
 }
 
 /** @throws UsageError if Jest has loaded this module in its sandbox, where `process` is a copy. */

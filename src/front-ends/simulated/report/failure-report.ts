@@ -12,7 +12,6 @@ import { restrictToProperty } from '../../../failures/trials/trial-runner.ts'
 import type { CredentialFilter } from '../../../platform/credentials/credential-filter.ts'
 import { copyError, isError } from '../../../platform/credentials/data-texts.ts'
 import { formatExplanationHints } from '../../../platform/runner/reports/budgeted-explanation.ts'
-import { testNodeName } from '../../../real-code/inline/body/test-run.ts'
 import { readVariables } from '../../../real-code/inline/report/closure-state.ts'
 import { copyFields } from '../../../real-code/inline/report/field-copies.ts'
 import {
@@ -26,7 +25,11 @@ import {
   listPendingAwaits,
   trackAwaits,
 } from '../../../real-code/inline/report/pending-awaits.ts'
-import { type OutputLine, terminationName } from '../../../real-code/inline/run/run-state.ts'
+import {
+  type OutputLine,
+  terminationName,
+  testNodeName,
+} from '../../../real-code/inline/run/run-state.ts'
 import { listUserAndPackageFrames, withDeepStacks } from '../../../real-code/inline/stack-frames.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import { applyLevels, formatDiagnostic } from '../../../simulator/kernel/diagnostics.ts'

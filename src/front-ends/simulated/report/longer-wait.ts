@@ -2,8 +2,7 @@
 // update. One more run, in which the test waits longer, tells the two apart.
 
 import type { Explanation } from '../../../failures/explain/explain.ts'
-import { testNodeName } from '../../../real-code/inline/body/test-run.ts'
-import type { RunState } from '../../../real-code/inline/run/run-state.ts'
+import { type RunState, testNodeName } from '../../../real-code/inline/run/run-state.ts'
 import { formatTime, minutes } from '../../../simulator/kernel/time.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../../simulator/simulation/scenario/swarm.ts'

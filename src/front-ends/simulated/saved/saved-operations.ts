@@ -6,7 +6,7 @@ import {
   isOperationReference,
 } from '../../../failures/plans/generated-operations.ts'
 import type { SavedFailure } from '../../../platform/corpus/corpus.ts'
-import { testNodeName } from '../../../real-code/inline/body/test-run.ts'
+import { testNodeName } from '../../../real-code/inline/run/run-state.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import { type Plan, redrawPlan } from '../../../simulator/simulation/scenario/plan.ts'
 import { describeSavedInputs } from '../../testing/fast-check/saved-inputs.ts'

@@ -2,8 +2,8 @@
 // of all runs. So a call in a run is taken out of the runner's state, and checked when that run
 // ends. For `expect.assertions` outside the body, the runner sees the count of a single run.
 
-import { createRejection } from '../../../real-code/inline/node/sim-node.ts'
 import type { RunState } from '../../../real-code/inline/run/run-state.ts'
+import { createRejection } from '../../../real-code/inline/stack-frames.ts'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { type ExpectState, listExpectStatesInRun } from './vitest-state.ts'

@@ -11,6 +11,7 @@ import {
   excuseRetriedExpect,
   expectErrors,
   forgetInspectedError,
+  isChaiError,
   noteFailedComparison,
   noteMatcherError,
 } from '../../../real-code/inline/checks/hidden-failures.ts'
@@ -28,7 +29,7 @@ import {
 import { getCurrentOwner } from '../../../real-code/inline/run/ownership.ts'
 import { withDeepStacks } from '../../../real-code/inline/stack-frames.ts'
 import { fromKeys } from '../../../simulator/data/collections.ts'
-import { findAssertionPrototype, isChaiError, listCustomMatchers } from './vitest-state.ts'
+import { findAssertionPrototype, listCustomMatchers } from './vitest-state.ts'
 
 interface Flags {
   object: unknown

@@ -3,7 +3,8 @@
 // the same plain data, so its error is reused until that data changes.
 
 import { types } from 'node:util'
-import { type Expect, isChaiError, mayHaveEqualityTesters } from './vitest-state.ts'
+import { isChaiError } from '../../../real-code/inline/checks/hidden-failures.ts'
+import { type Expect, mayHaveEqualityTesters } from './vitest-state.ts'
 
 /** A chain such as `.not.toBe(1)`. */
 export interface MatcherCall {

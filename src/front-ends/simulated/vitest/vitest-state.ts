@@ -94,21 +94,6 @@ export function mayHaveLoadedUserModules(): boolean {
   )
 }
 
-/**
- * Whether a stack frame is one in which vitest reads the real clock without affecting a run. Its
- * runner, a package of its own until vitest 5, measures how long an `onTestFinished` hook takes. The
- * `Date` of `vi.setSystemTime` discards what it reads.
- */
-export function isVitestClockFrame(frame: string): boolean {
-  return /@vitest[\\/]runner|vitest[\\/]dist[\\/]chunks[\\/](?!spy)|MockDate/.test(frame)
-}
-
-/** Whether vitest collects V8's coverage. */
-export function isVitestCoverageOn(): boolean {
-  const { enabled, provider } = getWorker()?.config?.coverage ?? {}
-  return enabled === true && provider !== 'istanbul'
-}
-
 export function isAnyVitestCoverageOn(): boolean {
   return getWorker()?.config?.coverage?.enabled === true
 }
@@ -266,12 +251,10 @@ export function discardSoftFailures<Result>(work: () => Result): [Result, hasFai
   }
 }
 
-/** Lists the unsettled `expect(…).resolves` and `.rejects` of the current `simulated` call. */
 export function listPendingAssertions(): object[] {
   return testsInRun.flatMap(({ promises }) => promises ?? [])
 }
 
-/** Removes and returns the `onTestFinished` hooks that runs have registered, latest first. */
 export function takeFinishHooks(): (() => unknown)[] {
   return testsInRun.flatMap(({ onFinished = [], context }) =>
     onFinished
@@ -320,18 +303,13 @@ export function listExpects(tests: readonly Task[] = listCurrentTests()): Expect
 
 /** Returns the state of vitest's or Jest's global `expect`. */
 export function getExpectState(): ExpectState | undefined {
-  return getExpect()?.getState() ?? Reflect.get(jestFile?.sandbox ?? {}, matchersKey)?.state
+  return getExpect()?.getState() ?? Reflect.get(jestFile?.globals ?? {}, matchersKey)?.state
 }
 
 /** Lists the state of each `expect` that the current `simulated` call may use. */
 export function listExpectStatesInRun(): ExpectState[] {
   const states = [getExpectState(), ...listExpects(testsInRun).map((expect) => expect.getState())]
   return [...new Set(states)].filter((state) => state !== undefined)
-}
-
-/** Whether an error is that of a built-in matcher. */
-export function isChaiError(error: unknown): boolean {
-  return error instanceof Error && error.constructor === findVitestExports()?.chai?.AssertionError
 }
 
 /** Whether `expect.addEqualityTesters` may have been called. */
@@ -395,6 +373,6 @@ function listRunningTests(task: Task): Task[] {
   return task.result?.state === 'run' ? [task] : []
 }
 
-function getExpect(): Expect | undefined {
+export function getExpect(): Expect | undefined {
   return Reflect.get(globalThis, Symbol.for('expect-global'))
 }

@@ -5,9 +5,9 @@ import { isAssertionError } from '../../shared/swallowed-errors.ts'
 import { beginAttempt, noteDeliveredFailure } from '../checks/alternatives.ts'
 import { noteTaskError } from '../checks/broken-tasks.ts'
 import type { Incarnation } from '../node/incarnation.ts'
-import { createRejection, createUnfinishedError } from '../node/sim-node.ts'
+import { createUnfinishedError } from '../node/sim-node.ts'
 import type { Watchers } from '../node/watchers.ts'
-import { captureStack } from '../stack-frames.ts'
+import { captureStack, createRejection } from '../stack-frames.ts'
 
 interface TaskTarget {
   readonly name: string

@@ -2,12 +2,12 @@
 // it is shrunk and saved.
 
 import { isOperationReference } from '../../../failures/plans/generated-operations.ts'
-import { isCommandList } from '../../../front-ends/simulated/generated/nested-commands.ts'
 import { shorten } from '../../../simulator/data/format.ts'
 import { classify, isObject } from '../../../simulator/data/kind.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { abbreviate } from '../../../simulator/trace/abbreviate.ts'
+import { isCommandList } from '../generated/commands.ts'
 import { describeOperation, isTree } from '../generated/operation-text.ts'
 import type { Incarnation } from '../node/incarnation.ts'
 import type { OperationItem } from '../report/code-describer.ts'

@@ -1,17 +1,12 @@
 // The stages between the return of a test body and the end of its run, in their order.
 
-import { AsyncLocalStorage } from 'node:async_hooks'
-import {
-  countAssertions,
-  listPendingAssertions,
-  takeFinishHooks,
-} from '../../../front-ends/simulated/vitest/vitest-state.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { DriverControl } from '../../../simulator/simulation/loop/driver-control.ts'
 import { findExitDeadline, mayExit } from '../../shared/swallowed-errors.ts'
 import { type Incarnation, wakeUpTimer } from '../node/incarnation.ts'
 import type { Watchers } from '../node/watchers.ts'
-import { getOwner, ignoreLeaks } from '../run/ownership.ts'
+import { getOwner } from '../run/ownership.ts'
+import { testRunner } from '../run/test-runner.ts'
 
 /** Unawaited work that needs more events of the test's node is taken for a background loop. */
 const unawaitedEventsMax = 200
@@ -32,7 +27,7 @@ export function waitForAssertions(
     const owner = getOwner(assertion) as Incarnation | undefined
     return owner?.run === test.run && owner.isAlive
   }
-  const listPending = () => [...listPendingAssertions(), ...test.run.assertions]
+  const listPending = () => [...testRunner.listPendingAssertions(), ...test.run.assertions]
   const begun = new Set(listPending().filter(isLive))
   watchers.watch(test, () => {
     const isSettled = !listPending().some((it) => begun.has(it) && isLive(it))
@@ -50,7 +45,7 @@ export function finishUnawaitedWork(
 ): void {
   const firstEvent = test.eventCount
   let lastEvent = firstEvent + unawaitedEventsMax
-  let assertionCount = countAssertions()
+  let assertionCount = testRunner.countAssertions()
   const isWaiting = (sources: number) => test.continuations!.size > 0 && sources > 0
   const hasWork = () => isWaiting(test.refCount + test.calls.size + test.intervalCount)
   watchers.rejectPendingWaits(test)
@@ -61,9 +56,9 @@ export function finishUnawaitedWork(
     // Evaluated from the end of this event on, when the rejections have been handled.
     const check = () => {
       const timeLeft = until - 1 - test.instance.environment.now
-      if (countAssertions() > assertionCount)
+      if (testRunner.countAssertions() > assertionCount)
         lastEvent = Math.min(test.eventCount, firstEvent + assertingEventsMax) + unawaitedEventsMax
-      assertionCount = countAssertions()
+      assertionCount = testRunner.countAssertions()
       if (hasWork() && test.eventCount < lastEvent && timeLeft > 0) {
         if (!hasDeadline) test.setTimer(wakeUpTimer, timeLeft, () => {})
         hasDeadline = true
@@ -78,30 +73,6 @@ export function finishUnawaitedWork(
     }
     watchers.add({ owner: test, check, abandon: undefined })
   }
-}
-
-const finishHookScope = new AsyncLocalStorage<true>()
-
-/** Whether the running code belongs to an `onTestFinished` hook. */
-export const isInFinishHook = (): boolean => finishHookScope.getStore() === true
-
-/** Runs the `onTestFinished` hooks of this run, while its nodes and its clock still exist. */
-export function runFinishHooks(
-  test: Incarnation,
-  onFinished: () => void,
-  pending: (() => unknown)[] = [],
-): void {
-  const [hook, ...rest] = [...takeFinishHooks(), ...pending]
-  if (hook === undefined) {
-    onFinished()
-    return
-  }
-  test.run.isFinished = false
-  test.run.cleanups.push(() => finishHookScope.disable())
-  // vitest sets a real timer for the hook's timeout.
-  const run = async () => await finishHookScope.run(true, ignoreLeaks, hook)
-  const next = () => test.wake(() => runFinishHooks(test, onFinished, rest))
-  test.wake(() => run().then(next, (error) => test.run.fail(error)))
 }
 
 /** Ends a run that has passed, once its error listeners have had the time to exit. */

@@ -3,12 +3,6 @@
 // on it unchanged. Invariant: a promise of the API is settled only in an event of the node that
 // asked for it, so the code of a crashed or paused node is never resumed.
 
-import type { CommandWrapper } from '../../../front-ends/simulated/generated/nested-commands.ts'
-import { AssertionCount } from '../../../front-ends/simulated/vitest/assertion-count.ts'
-import {
-  countAssertions,
-  takeFinishHooks,
-} from '../../../front-ends/simulated/vitest/vitest-state.ts'
 import { describeFault } from '../../../simulator/faults/describe.ts'
 import { markEarlyTimers } from '../../../simulator/faults/early-timers.ts'
 import type { Fault } from '../../../simulator/faults/fault.ts'
@@ -40,26 +34,21 @@ import {
 } from '../checks/run-warnings.ts'
 import type { FakeDiscoveries } from '../fakes/fake-discoveries.ts'
 import { FakeNodes } from '../fakes/fake-nodes.ts'
+import type { CommandWrapper } from '../generated/commands.ts'
 import { runKnownFailure } from '../known/known-failures.ts'
+import { runFinishHooks } from '../node/finish-hooks.ts'
 import { Incarnation } from '../node/incarnation.ts'
 import { createSimNode, getCaller, reportMisuse } from '../node/sim-node.ts'
 import { Watchers } from '../node/watchers.ts'
 import { realClientCheck } from '../real-sockets/real-client-check.ts'
 import { runAsOwner } from '../run/ownership.ts'
-import type { RunState } from '../run/run-state.ts'
+import { type RunState, testNodeName } from '../run/run-state.ts'
+import { testRunner } from '../run/test-runner.ts'
 import type { NodeHandle, Sim, SimNode } from '../sim-interface.ts'
 import { endFaults } from './fault-ending.ts'
 import { runOnNode } from './node-tasks.ts'
-import {
-  completeRun,
-  finishUnawaitedWork,
-  runFinishHooks,
-  waitForAssertions,
-} from './run-ending.ts'
+import { completeRun, finishUnawaitedWork, waitForAssertions } from './run-ending.ts'
 import { Waits } from './waits.ts'
-
-/** The name of the node that runs the test body. */
-export const testNodeName = 'test'
 
 /** `sim` lacks the members that depend on the options. */
 type TestBody = (sim: BasicSim, test: Incarnation) => unknown
@@ -84,7 +73,7 @@ export class TestRun {
   readonly scenario: Scenario | null
   private readonly watchers = new Watchers()
   private readonly waits: Waits
-  private readonly assertions: AssertionCount
+  private readonly assertions: { check(): boolean } | undefined
   private acceptsDeclarations = true
   private hasBodyReturned = false
   private isEndingFaults = false
@@ -100,7 +89,7 @@ export class TestRun {
     this.scenario = scenario
     this.fakes = new FakeNodes(state, discoveries, scenario?.diagnostics)
     this.waits = new Waits(state, this.watchers, this.incarnations)
-    this.assertions = new AssertionCount(state, discoveries)
+    this.assertions = testRunner.beginAssertionCount?.(state, discoveries)
     state.isDiscovery = scenario === null
     if (control.calls && !control.plan.faults.some(({ fault }) => fault.type === 'call'))
       state.assertedIdentifiers = new Set()
@@ -119,7 +108,7 @@ export class TestRun {
     test.continuations = new Set()
     test.unawaited = new Set()
     // Those of a run that was cut short.
-    takeFinishHooks()
+    testRunner.takeFinishHooks()
     let lastEventOfBody = 0
     const checkHiddenFailures = () => {
       failIfHidden(test, lastEventOfBody, this.scenario?.diagnostics)
@@ -129,7 +118,7 @@ export class TestRun {
       this.state.isFinished = true
       this.fakes.finish()
       markAssertedFailures(this.state, this.control.calls)
-      if (checkHiddenFailures() || !this.assertions.check()) return
+      if (checkHiddenFailures() || this.assertions?.check() === false) return
       warnOfUnmatchedExpect(test)
       if (runsToEndTime) {
         this.watchers.watch(test, checkHiddenFailures)
@@ -151,13 +140,13 @@ export class TestRun {
     // In a later event, so that all nodes have started, and invariants have been checked on what
     // the body did last.
     const { eventCount } = test
-    const assertionCount = countAssertions()
+    const assertionCount = testRunner.countAssertions()
     const finish = (result: unknown) => {
       lastEventOfBody = test.eventCount
       const isIdle =
         this.declarations.size === 0 &&
         test.eventCount === eventCount &&
-        countAssertions() === assertionCount
+        testRunner.countAssertions() === assertionCount
       // The body gave its handler no time, so unawaited work may be waiting for a message.
       if (test.firstHandlerEvent === test.eventCount) test.unansweredCount++
       warnOfIgnoredResult(result)

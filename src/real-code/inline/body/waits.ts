@@ -5,10 +5,10 @@ import * as is from '../../../simulator/options/checks.ts'
 import { checkResult, guardCondition } from '../checks/conditions.ts'
 import { warnOfMissingValues } from '../checks/run-warnings.ts'
 import type { Incarnation } from '../node/incarnation.ts'
-import { createRejection, createUnfinishedError, getCaller } from '../node/sim-node.ts'
+import { createUnfinishedError, getCaller } from '../node/sim-node.ts'
 import type { Watchers } from '../node/watchers.ts'
 import type { RunState } from '../run/run-state.ts'
-import { captureStack } from '../stack-frames.ts'
+import { captureStack, createRejection } from '../stack-frames.ts'
 
 export class Waits {
   private readonly state: RunState

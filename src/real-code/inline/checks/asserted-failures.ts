@@ -6,7 +6,6 @@ import { types } from 'node:util'
 import { hasSucceeded } from '../../../search/systematic/call-sites.ts'
 import { isObject } from '../../../simulator/data/kind.ts'
 import type { Call } from '../../../simulator/trace/calls/call.ts'
-import { thrownValues } from '../fakes/call-messages.ts'
 import type { RunState } from '../run/run-state.ts'
 
 /** With `sample`, `expect.objectContaining` holds its argument. */
@@ -22,6 +21,9 @@ const statusPatterns = [/^HTTP\/1\.[01] (\d+)/, /\ngrpc-status: (\d+)/, /\n:stat
 /** The errors of `sim.call`, `fetch`, `node:http` and axios for a request without a reply. */
 const missingReplyPattern =
   /^(?:(?:Timeout|Abort)Error|ETIMEDOUT|ECONN(?:ABORTED|RESET)|UND_ERR_(?:SOCKET|HEADERS_TIMEOUT))$/
+
+/** What the method of a fake has thrown, by the reply that describes it. */
+export const thrownValues = new WeakMap<object, unknown>()
 
 function listIdentifiers(value: unknown, depth = 0): unknown[] {
   // The name of a built-in class, such as `TypeError`, identifies no failure.

@@ -8,11 +8,6 @@
 
 import { AssertionError } from 'node:assert'
 import { types } from 'node:util'
-import {
-  findCustomMatcherError,
-  findVitestExports,
-  isChaiError,
-} from '../../../front-ends/simulated/vitest/vitest-state.ts'
 import { formatRunName } from '../../../search/runs/run-name.ts'
 import { className } from '../../../simulator/data/kind.ts'
 import {
@@ -29,6 +24,7 @@ import { findCurrentNode, type Incarnation } from '../node/incarnation.ts'
 import { type VirtualFunction, wrap } from '../node/wrappers.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
 import type { RunState } from '../run/run-state.ts'
+import { testRunner } from '../run/test-runner.ts'
 import { type CapturedStack, captureStack, findUserFrame, withoutStacks } from '../stack-frames.ts'
 import { isInCondition } from './conditions.ts'
 
@@ -65,6 +61,10 @@ export function noteFailedComparison({ run }: Incarnation, error: unknown): void
   if (failure !== undefined) failure.isReplaceable = true
 }
 
+/** Whether an error is that of a built-in matcher. */
+export const isChaiError = (error: unknown): boolean =>
+  error instanceof Error && error.constructor === testRunner.chaiErrorClass
+
 /** The errors of assertion libraries that do not belong to Node.js or the test runner. */
 const libraryErrors = new WeakSet<object>()
 
@@ -90,7 +90,7 @@ const observedError = new Proxy(Error, {
   construct(target, args, newTarget) {
     const construct = () => Reflect.construct(target, args, newTarget)
     // chai replaces the stack trace at once, and each failed attempt of a poll would pay for both.
-    const isChai = newTarget === findVitestExports()?.chai?.AssertionError
+    const isChai = newTarget === testRunner.chaiErrorClass
     const error = isChai ? withoutStacks(construct) : construct()
     const node = findCurrentNode()
     if (node !== null) noteFailedAssertion(node, error)
@@ -103,13 +103,9 @@ export function observeAssertionLibraries(realm: { readonly Error: object }): vo
 }
 
 /** Makes the `super(…)` of the errors of `assert` and vitest's `expect` report to the current run. */
-export function observeAssertionErrors(): void {
+export function observeAssertionErrors(customMatcherError: unknown): void {
   observeAssertionLibraries(globalThis)
-  for (const errorClass of [
-    AssertionError,
-    findVitestExports()?.chai?.AssertionError,
-    findCustomMatcherError(),
-  ])
+  for (const errorClass of [AssertionError, testRunner.chaiErrorClass, customMatcherError])
     if (errorClass && Object.getPrototypeOf(errorClass) === Error)
       Object.setPrototypeOf(errorClass, observedError)
 }

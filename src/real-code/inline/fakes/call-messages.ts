@@ -18,6 +18,7 @@ import type { AnyMessage } from '../../../simulator/node/context.ts'
 import { contentsKey, type MethodCall, thrownType } from '../../../simulator/node/envelope.ts'
 import { abbreviateWithRawKeys } from '../../../simulator/trace/abbreviate.ts'
 import { maskIds, nameSql, normalizeSql } from '../../../simulator/trace/calls/names.ts'
+import { thrownValues } from '../checks/asserted-failures.ts'
 import type { Incarnation } from '../node/incarnation.ts'
 import { describeHiddenContents } from '../report/object-snapshot.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
@@ -36,9 +37,6 @@ export interface MemberPath {
 }
 
 export const rootPath: MemberPath = { keys: [], code: '', variant: '' }
-
-/** What a method has thrown, by the reply that describes it. */
-export const thrownValues = new WeakMap<AnyMessage, unknown>()
 
 const argumentLength = 60
 const depthMax = 8

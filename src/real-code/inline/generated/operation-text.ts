@@ -4,11 +4,6 @@
 // object to every run. So a plan holds what an object was when it was first generated, and a report
 // what it was after the reported run.
 
-import {
-  type CommandWrapper,
-  isCommand,
-  isCommandList,
-} from '../../../front-ends/simulated/generated/nested-commands.ts'
 import { digest } from '../../../platform/compiler/files.ts'
 import { getOrCreate, mapValues } from '../../../simulator/data/collections.ts'
 import {
@@ -20,6 +15,7 @@ import {
 } from '../../../simulator/data/graph.ts'
 import { classify, isObject } from '../../../simulator/data/kind.ts'
 import { FormattedValue, shortJson } from '../../../simulator/trace/short-json.ts'
+import { type CommandWrapper, isCommand, isCommandList } from './commands.ts'
 
 /** `fc.toStringMethod`. */
 const toStringMethod = Symbol.for('fast-check/toStringMethod')

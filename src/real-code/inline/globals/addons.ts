@@ -3,15 +3,15 @@
 // they load. Addons often define these as read-only, so the replacements are copies and not proxies.
 
 import { basename } from 'node:path'
-import { jestFile } from '../../../front-ends/simulated/jest/jest-state.ts'
 import { libraryRequire } from '../../../platform/compiler/files.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { findAddonPackage, isAddonAllowed } from '../../programs/addons/known-addons.ts'
-import { isInFinishHook } from '../body/run-ending.ts'
 import { isCalledByLoader } from '../module-loaders.ts'
+import { isInFinishHook } from '../node/finish-hooks.ts'
 import { findCurrentNode, importOrderAdvice } from '../node/incarnation.ts'
 import { type AnyFunction, wrap } from '../node/wrappers.ts'
 import { findLeftoverCode } from '../real-sockets/leftover-code.ts'
+import { testRunner } from '../run/test-runner.ts'
 import { wrapIfBetterSqlite3 } from './sqlite.ts'
 
 /** The option `addons` of the latest test. Tests run one after another. */
@@ -29,8 +29,8 @@ const describeOption = (name: string) =>
 export function allowAddons(names: readonly string[] = []): void {
   listedAddons = names
   const name = [...earlyAddons].find((it) => !isAddonAllowed(it, names, 'inline'))
-  // Jest's environment loads before a file's modules, so they have no copies.
-  if (name !== undefined && !jestFile)
+  // Modules that are loaded after lightcone have no unguarded copy of an addon.
+  if (name !== undefined && !testRunner.loadsLightconeFirst)
     throw new UsageError(
       `The native addon of ${name} was loaded before lightcone, which cannot keep a run from changing real data through it. ${importOrderAdvice} ${describeOption(name)}`,
     )

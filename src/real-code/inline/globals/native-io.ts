@@ -4,8 +4,8 @@
 
 import { ChildProcess } from 'node:child_process'
 import { constants, WriteStream } from 'node:fs'
-import { isInFinishHook } from '../body/run-ending.ts'
 import { isCalledByLoader } from '../module-loaders.ts'
+import { isInFinishHook } from '../node/finish-hooks.ts'
 import { type Incarnation, programAdvice, realWorldAdvice } from '../node/incarnation.ts'
 import { wrap } from '../node/wrappers.ts'
 import { findExitListener, openNullDevice } from '../real-sockets/exit-listeners.ts'

@@ -5,11 +5,11 @@
 // Counters cannot be reset in this way, so the determinism check names the packages that drew bytes.
 
 import { join } from 'node:path'
-import { jestFile } from '../../../front-ends/simulated/jest/jest-state.ts'
-import { findPackage, isFile, libraryRequire } from '../../../platform/compiler/files.ts'
+import { findPackage, isFile } from '../../../platform/compiler/files.ts'
 import { captureFrames, toFilePath } from '../../../platform/corpus/caller.ts'
 import type { Run } from '../../../simulator/simulation/simulation.ts'
 import { getCurrentOwner, runOutsideNodes } from '../run/ownership.ts'
+import { testRunner } from '../run/test-runner.ts'
 
 type Exports = Readonly<Record<string, (size?: number) => unknown>>
 
@@ -108,7 +108,7 @@ export function emptyRandomPools(): void {
 }
 
 function requireAsTest(file: string): Exports {
-  return (jestFile?.require ?? libraryRequire)(file)
+  return testRunner.require(file) as Exports
 }
 
 function emptyPool(file: string, { take, reset }: PoolKind): void {
@@ -142,7 +142,7 @@ function resetUuidV7(poolFile: string): void {
   const file = join(poolFile, '..', 'v7.js')
   if (!isFile(file)) return
   const v7 = requireAsTest(file).default!
-  const clock = (jestFile?.sandbox ?? globalThis).Date
+  const clock = testRunner.globals.Date
   const { now } = clock
   let time = Infinity
   clock.now = () => ({ valueOf: () => time }) as number

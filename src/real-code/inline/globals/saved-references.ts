@@ -6,20 +6,13 @@
 import nodeCrypto from 'node:crypto'
 import type { Runtime } from 'node:inspector'
 import { getHeapStatistics } from 'node:v8'
-import { jestFile } from '../../../front-ends/simulated/jest/jest-state.ts'
-import {
-  isVitestClockFrame,
-  mayHaveLoadedUserModules,
-} from '../../../front-ends/simulated/vitest/vitest-state.ts'
 import { findTemporal } from '../../../platform/corpus/region/temporal.ts'
 import { type Incarnation, importOrderAdvice } from '../node/incarnation.ts'
 import { findUndiciAdvice, isDrawingMasks } from '../run/early-undici.ts'
 import { idleListeners, post, setBreakpoint } from '../run/inspector.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
+import { testRunner } from '../run/test-runner.ts'
 import { captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
-
-/** If the wrappers are installed first, no module can have saved an original. */
-const isLoadedLate = mayHaveLoadedUserModules()
 
 const temporal = findTemporal(globalThis)
 
@@ -71,7 +64,7 @@ function reportCall(name: string, argumentCount: number): false {
   }
   if (name === 'crypto.randomFillSync' && isDrawingMasks()) return false
   // `new Date(time)` reads no clock.
-  if ((name !== 'Date' || argumentCount === 0) && !isCalledByVitest())
+  if ((name !== 'Date' || argumentCount === 0) && !isHarmlessRead())
     (getCurrentOwner() as Incarnation | null)?.refuse(
       `called the real ${name}`,
       findUndiciAdvice() ?? `The code saved that function when it was loaded. ${importOrderAdvice}`,
@@ -79,10 +72,11 @@ function reportCall(name: string, argumentCount: number): false {
   return false
 }
 
-function isCalledByVitest(): boolean {
+function isHarmlessRead(): boolean {
   if (getCurrentOwner() === null) return false
   const [caller = ''] = listUserAndPackageFrames(captureStack()).filter((it) => /[\\/]/.test(it))
-  return isVitestClockFrame(caller)
+  // A mocked `Date`, as that of `vi.setSystemTime`, discards what it reads.
+  return caller.includes('MockDate') || testRunner.clockFrames?.test(caller) === true
 }
 
 /** Sets a breakpoint on one of the `originals`, and returns a function that removes it. */
@@ -102,8 +96,7 @@ function watchOriginal(name: string): () => void {
  * about 60 µs, so this is used for single runs only.
  */
 export function detectSavedReferences<Result>(work: () => Result): Result {
-  // Jest's environment wraps the globals of a sandbox before any module is loaded in it.
-  if (!isLoadedLate || jestFile) return work()
+  if (testRunner.loadsLightconeFirst) return work()
   if (removers.length === 0) {
     Object.defineProperty(globalThis, bridgeName, {
       value: { originals, reportCall },

@@ -16,7 +16,7 @@ import {
   splitScript,
   TRANSACTION_VERBS,
 } from '../../shared/sqlite/statements.ts'
-import { isInFinishHook } from '../body/run-ending.ts'
+import { isInFinishHook } from '../node/finish-hooks.ts'
 import { findCurrentNode, importOrderAdvice } from '../node/incarnation.ts'
 import { wrap } from '../node/wrappers.ts'
 import { findExitListener } from '../real-sockets/exit-listeners.ts'

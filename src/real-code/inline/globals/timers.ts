@@ -19,6 +19,7 @@ import {
 } from '../../shared/timer-rules.ts'
 import { noteTimerOrigin } from '../checks/timer-origins.ts'
 import { findCurrentNode, type Incarnation } from '../node/incarnation.ts'
+import type { InternalTimeout } from '../node/socket-handle.ts'
 import { type VirtualFunction, wrap, wrapFunctions } from '../node/wrappers.ts'
 
 type TimerKind = 'setTimeout' | 'setInterval' | 'setImmediate'
@@ -202,11 +203,6 @@ class VirtualTimer {
 /** Removes the pending timeouts that a node's code has `unref`ed, and returns their callbacks. */
 export function takeUnrefTimeouts(node: Incarnation): Iterable<() => void> {
   return VirtualTimer.takeUnrefTimeouts(node)
-}
-
-export interface InternalTimeout {
-  refresh(): unknown
-  close(): unknown
 }
 
 /** Sets a timeout of Node.js itself, which keeps no process alive and ends with its run. */

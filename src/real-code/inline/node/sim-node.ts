@@ -17,7 +17,7 @@ import { runAsOperation } from '../run/async-sources.ts'
 import { copyData, toMessage } from '../run/messages.ts'
 import type { RunState } from '../run/run-state.ts'
 import type { SimNode } from '../sim-interface.ts'
-import { type CapturedStack, captureStack, listUserAndPackageFrames } from '../stack-frames.ts'
+import { type CapturedStack, captureStack, createRejection } from '../stack-frames.ts'
 import { findCurrentNode, type Incarnation } from './incarnation.ts'
 
 // `is.limit` also accepts `Infinity`.
@@ -51,26 +51,6 @@ export function reportMisuse<Args extends unknown[], Result>(
       throw error instanceof UsageError ? node.run.refuse(error) : error
     }
   }
-}
-
-/** Creates an error whose stack trace is that of the call that it rejects, if one was captured. */
-export function createRejection(name: string, text: string, origin: CapturedStack | null): Error {
-  const { stackTraceLimit } = Error
-  Error.stackTraceLimit = 0
-  const error = Object.assign(new Error(text), { name })
-  Error.stackTraceLimit = stackTraceLimit
-  // Formatted on demand: that is slow, and most of these errors are caught and never read.
-  let stack: string | undefined
-  return Object.defineProperty(error, 'stack', {
-    configurable: true,
-    get() {
-      stack ??= [`${name}: ${text}`, ...listUserAndPackageFrames(origin ?? {})].join('\n')
-      return stack
-    },
-    set(replacement: string) {
-      stack = replacement
-    },
-  })
 }
 
 export function createUnfinishedError(

@@ -7,7 +7,6 @@ import { defaultKeepAlive, type Endpoint } from '../../shared/sockets/endpoint.t
 import { fromLatin1, toLatin1 } from '../../shared/sockets/packets.ts'
 import type { SocketAddress } from '../../shared/sockets/ports.ts'
 import { createSocketError } from '../../shared/system-error.ts'
-import type { InternalTimeout } from '../globals/timers.ts'
 import { socketResourceType } from '../run/async-sources.ts'
 import { getNamedType, type MessageNamer } from '../run/messages.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
@@ -20,6 +19,11 @@ import { reportMisuse } from './sim-node.ts'
 type Chunk = { readonly chunk: string | Buffer; readonly encoding: BufferEncoding }
 
 const upgradeHeader = /\r\nupgrade: *websocket/i
+
+export interface InternalTimeout {
+  refresh(): unknown
+  close(): unknown
+}
 
 /** The timers of `socket.setTimeout`. */
 export const idleTimers = new WeakMap<Socket, InternalTimeout>()

@@ -3,7 +3,6 @@
 // its emulation uses the real `fs` and `crypto`.
 
 import { types } from 'node:util'
-import { jestFile } from '../../../front-ends/simulated/jest/jest-state.ts'
 import { assert } from '../../../simulator/kernel/errors.ts'
 import type { AnyMessage } from '../../../simulator/node/context.ts'
 import type { Boundary, FakeCaller } from '../../shared/fakes/boundary.ts'
@@ -18,6 +17,7 @@ import {
   runWithOwners,
 } from '../run/ownership.ts'
 import type { RunState } from '../run/run-state.ts'
+import { testRunner } from '../run/test-runner.ts'
 import { AssignedFunctions } from './assigned-functions.ts'
 import { CallerDescriber } from './caller-describer.ts'
 import { Listeners } from './listeners.ts'
@@ -62,7 +62,7 @@ export function callTestMethod(args: unknown[], call: (args: unknown[]) => unkno
 export class ProgramCaller extends Incarnation implements FakeCaller {
   override readonly describer: NodeDescriber | undefined
   readonly boundary: Boundary
-  readonly testGlobals = (jestFile?.sandbox ?? globalThis) as typeof globalThis
+  readonly testGlobals = testRunner.globals
   readonly assignedFunctions = new AssignedFunctions()
   readonly listeners = new Listeners()
   protected override readonly refusalReason = ''

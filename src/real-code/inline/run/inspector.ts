@@ -4,10 +4,9 @@
 
 import type { Session } from 'node:inspector'
 import v8 from 'node:v8'
-import { jestFile } from '../../../front-ends/simulated/jest/jest-state.ts'
-import { isVitestCoverageOn } from '../../../front-ends/simulated/vitest/vitest-state.ts'
 import { assert } from '../../../simulator/kernel/errors.ts'
 import { cleanups, isTrackingOwners } from './ownership.ts'
+import { testRunner } from './test-runner.ts'
 
 // V8's debugger has two bugs with the code of Sparkplug, its baseline compiler (seen in Node.js 26):
 // - A breakpoint on a native function discards all such code. If a module has been evaluated twice,
@@ -71,7 +70,7 @@ function watchForIdle(): void {
 }
 
 export function isCoverageOn(): boolean {
-  return Boolean(process.env.NODE_V8_COVERAGE || jestFile?.hasV8Coverage || isVitestCoverageOn())
+  return Boolean(process.env.NODE_V8_COVERAGE || testRunner.hasV8Coverage)
 }
 
 /** A timer would not fire during a long chain of promises. */

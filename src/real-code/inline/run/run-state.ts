@@ -8,6 +8,9 @@ import { outputListeners } from '../../shared/describe/output-listeners.ts'
 import { isAssertionError } from '../../shared/swallowed-errors.ts'
 import type { MessageNamer } from './messages.ts'
 
+/** The name of the node that runs the test body. */
+export const testNodeName = 'test'
+
 /** The name of the liveness property that a hang violates. */
 export const terminationName = 'the test finishes'
 

@@ -6,11 +6,10 @@
 // later run would wait for it for ever. So each node gets a pool of its own.
 
 import { dirname, join } from 'node:path'
-import { jestFile } from '../../../front-ends/simulated/jest/jest-state.ts'
-import { libraryRequire } from '../../../platform/compiler/files.ts'
 import { fromKeys, getOrCreate } from '../../../simulator/data/collections.ts'
 import type { Incarnation } from '../node/incarnation.ts'
 import { type VirtualFunction, wrapFunctions } from '../node/wrappers.ts'
+import { testRunner } from '../run/test-runner.ts'
 
 interface SubchannelPool {
   getOrCreateSubchannel(...args: unknown[]): unknown
@@ -38,9 +37,7 @@ export function isolateGrpcStateOnce(): void {
 
 /** Covers each copy of the package that has been loaded so far. */
 export function isolateGrpcState(): void {
-  // Jest has its own modules, and its own `node:module`, which a test may have mocked.
-  const { createRequire } = Object(jestFile?.require('node:module'))
-  const { cache }: NodeJS.Require = createRequire?.(jestFile!.path) ?? libraryRequire
+  const cache = testRunner.getModuleCache()
   hasFoundPackage = false
   for (const path in cache) {
     const pools = path.endsWith('subchannel-pool.js') ? cache[path]?.exports : undefined

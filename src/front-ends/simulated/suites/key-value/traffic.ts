@@ -1,4 +1,4 @@
-import { testNodeName } from '../../../../real-code/inline/body/test-run.ts'
+import { testNodeName } from '../../../../real-code/inline/run/run-state.ts'
 import { cutMiddle, escapeControlCharacters } from '../../../../simulator/data/format.ts'
 import type { AnyMessage } from '../../../../simulator/node/context.ts'
 import { readPacket } from '../../../../simulator/node/packet.ts'
