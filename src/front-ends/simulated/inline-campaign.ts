@@ -52,7 +52,7 @@ import {
 import { noteUnusedStep } from '../testing/step-debugging.ts'
 import type { AssertionCoverage } from './checks/assertion-coverage.ts'
 import { isSameRun, requireSameRun } from './checks/determinism-check.ts'
-import { skippedCleanupNote, TestDiagnostics } from './diagnostics/test-diagnostics.ts'
+import { readChecks, skippedCleanupNote, TestDiagnostics } from './diagnostics/test-diagnostics.ts'
 import { describeIdleInputs, listProblemsOfPass } from './diagnostics/vacuous-pass.ts'
 import type { OuterProperty } from './generated/outer-property.ts'
 import type { InlineScenario } from './inline-scenario.ts'
@@ -334,13 +334,13 @@ export class InlineCampaign {
 
   private executeObserved(runOptions: RunOptions, keepsOutput: boolean): Run {
     const { inline } = this
+    const execute = () => this.execute({ ...runOptions, record: this.firstRun === undefined })
     const executeHere = () => {
-      inline.keepsOutput = keepsOutput
-      const run = this.execute({ ...runOptions, record: this.firstRun === undefined })
-      inline.keepsOutput = false
-      const { state } = inline.latestRun
-      if (keepsOutput) this.firstOutput = state.output
-      return { run, checks: state }
+      const [run, testRun] = inline.captureRun(() =>
+        inline.withRunSettings({ keepsOutput }, execute),
+      )
+      if (keepsOutput) this.firstOutput = testRun.state.output
+      return { run, checks: readChecks(testRun) }
     }
     const { run, checks } = this.jobs?.takeRun(runOptions, executeHere) ?? executeHere()
     this.runCount++
@@ -398,15 +398,16 @@ export class InlineCampaign {
     // The determinism check names the call at which two recorded runs differ.
     const recordCalls = runOptions.record === true
     const simulate = () => runSimulation(scenario, { recordCalls, ...runOptions, deepHash })
-    const run = recordCalls ? recordTimerOrigins(() => recordDrawingPackages(simulate)) : simulate()
+    const record = () => recordTimerOrigins(() => recordDrawingPackages(simulate))
+    const [run, { state }] = inline.captureRun(recordCalls ? record : simulate)
     // `refusal` is a usage error, such as real I/O; `failure` is an error that the test threw.
     const { refusal } = inline
-    const { failure } = inline.latestRun.state
+    const { failure } = state
     if (refusal !== null) throw refusal
     const isAccepted = run.acceptedFailures?.some(({ property }) => property === noCrash.name)
     // The run may have ended before an event could report the error.
     if (failure !== null && run.verdict !== 'violated' && !isAccepted) throw failure.error
-    if (recordCalls) this.checkedLists.set(run, getCheckedLists(inline.latestRun.state))
+    if (recordCalls) this.checkedLists.set(run, getCheckedLists(state))
     return run
   }
 
@@ -437,25 +438,26 @@ export class InlineCampaign {
   /** The `seed` of an error is the label of the guided, systematic or race runs, if they found it. */
   private findGuidedPlan(): Plan | undefined {
     const { scenario, inline, options } = this
-    inline.exposesValues = true
-    const failing = findSearchedFailure(scenario, options.seed ?? '')
-    inline.exposesValues = false
-    return failing?.plan
+    const search = () => findSearchedFailure(scenario, options.seed ?? '')
+    return inline.withRunSettings({ exposesValues: true }, search)?.plan
   }
 
   private *runGuided(runs: RunSequence): RunSequence {
     const { inline, campaign } = this
     // The faults that guided runs add for real programs do not affect async nodes.
     if (!this.hasAimableRun) return
-    inline.exposesValues = true
-    const addAccepted = () =>
-      this.diagnostics.addAccepted(inline.latestRun.control.faultLog.accepted.values())
-    for (const _pause of this.limits.limit(runs)) {
-      addAccepted()
-      yield
+    const limited = this.limits.limit(runs)
+    const advance = () => inline.withRunSettings({ exposesValues: true }, () => limited.next())
+    try {
+      while (true) {
+        const [{ done }, { control }] = inline.captureRun(advance)
+        this.diagnostics.addAccepted(control.faultLog.accepted.values())
+        if (done) break
+        yield
+      }
+    } finally {
+      limited.return()
     }
-    addAccepted()
-    inline.exposesValues = false
     const failing = campaign.failures[0]?.runs[0]
     if (failing === undefined) return
     this.requireSameFirstRun()

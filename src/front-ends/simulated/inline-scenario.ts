@@ -12,6 +12,7 @@ import {
   runsToEndTime,
 } from '../../real-code/inline/body/fault-ending.ts'
 import { addOperations, checkOperations } from '../../real-code/inline/body/operations.ts'
+import { runsWithDroppedWork } from '../../real-code/inline/body/run-ending.ts'
 import { type NodeDeclaration, TestRun } from '../../real-code/inline/body/test-run.ts'
 import { trackContinuations } from '../../real-code/inline/checks/continuations.ts'
 import {
@@ -38,9 +39,8 @@ import { inlineMonitoring, trackAsyncSources } from '../../real-code/inline/run/
 import { checkMicrotaskDrain } from '../../real-code/inline/run/microtasks.ts'
 import { cleanups, runAsOwner } from '../../real-code/inline/run/ownership.ts'
 import {
-  type LongerWait,
+  type RunSettings,
   RunState,
-  type StackTraces,
   terminationName,
   testNodeName,
 } from '../../real-code/inline/run/run-state.ts'
@@ -141,20 +141,11 @@ export class InlineScenario {
   readonly explainSkippedOperations: SuiteHooks['explainSkippedOperations']
   readonly plainFetch: PlainFetchCheck | null
   readonly firstRuns: FirstRuns
-  /** The run that started last. */
-  latestRun!: TestRun
-  /** Whether new runs keep what the nodes print. */
-  keepsOutput = false
-  /** Which stack traces new runs capture. A run that is described for a report captures all. */
-  stackTraces: StackTraces = 'none'
-  /** Whether each node's state includes a summary of its value (see `summarizeValue`). */
-  exposesValues = false
-  /** While a hang is shrunk, only a run in which these awaits are pending counts as one. */
-  requiredAwaits: readonly string[] = []
-  /** The wait that new runs prolong. */
-  longerWait: LongerWait | null = null
   readonly timerModels = new TimerModels()
   private readonly test: InlineTest
+  private settings: RunSettings = {}
+  /** The run that started last. */
+  private latestRun!: TestRun
   private readonly runs = new WeakMap<object, TestRun>()
   private readonly programs = shareProgramsBetweenRuns(
     () => this.latestParameters,
@@ -342,6 +333,22 @@ export class InlineScenario {
     return this.observations
   }
 
+  /** The runs that `body` executes have these settings, in addition to those of an outer call. */
+  withRunSettings<Result>(settings: RunSettings, body: () => Result): Result {
+    const outer = this.settings
+    this.settings = { ...outer, ...settings }
+    try {
+      return body()
+    } finally {
+      this.settings = outer
+    }
+  }
+
+  /** Returns the result of `body`, with the state of the last run that it has started. */
+  captureRun<Result>(body: () => Result): [Result, TestRun] {
+    return [body(), this.latestRun]
+  }
+
   /** The runs that `body` executes are not observed, and `latestRun` is restored after them. */
   withoutObservation<Result>(body: () => Result): Result {
     const { latestRun } = this
@@ -378,9 +385,8 @@ export class InlineScenario {
     else this.beginSlice()
     const { environment } = instance
     const control = (environment as SimulatedEnvironment).control!
-    const stackTraces = getDescriber(instance) ? 'all' : this.stackTraces
-    const state = new RunState(environment, stackTraces, this.keepsOutput)
-    state.longerWait = this.longerWait
+    const { settings } = this
+    const state = new RunState(environment, settings, getDescriber(instance) !== undefined)
     state.plainFetch = this.plainFetch
     state.testFiles = this.test.testFiles ?? null
     emptyRandomPools()
@@ -395,11 +401,11 @@ export class InlineScenario {
       typeof run.declarations.get(recipient) === 'object' ? undefined : messageType
     const { until } = variant.parts
     if (variant.scenario !== null && variant.scenario.until > until)
-      enforceDeadline(control, until + (this.longerWait?.by ?? 0))
+      enforceDeadline(control, until + (settings.longerWait?.by ?? 0))
     this.runs.set(environment, run)
     this.latestRun = run
     const replay = () => runSimulation(this.scenario, { plan: control.plan })
-    const repeat = state.isDiscovery ? variant.discover : replay
+    const repeat = state.purpose === 'discovery' ? variant.discover : replay
     if (this.test.deepHash !== false)
       this.test.discoveries.latestRun = { log: run.fakes.log, repeat }
     if (this.isObserving) this.runToObserve = run
@@ -429,13 +435,14 @@ export class InlineScenario {
     if (discovered !== null && state.failure === null)
       checkDeclarations(run, discovered, environment.nodes)
     // The plan of a guided run, which exposes values, does not have its faults.
-    if (this.isObserving && (state.isDiscovery || !(this.hasBegunFullRun || this.exposesValues)))
-      this.addFirstRun(run, repeat)
+    const isFirst =
+      state.purpose === 'discovery' || !(this.hasBegunFullRun || settings.exposesValues)
+    if (this.isObserving && isFirst) this.addFirstRun(run, repeat)
     return run
   }
 
   private addFirstRun(run: TestRun, repeat: () => unknown): void {
-    this.hasBegunFullRun ||= !run.state.isDiscovery
+    this.hasBegunFullRun ||= run.state.purpose !== 'discovery'
     this.firstRuns.add(run.incarnations.get(testNodeName)!, () =>
       this.withoutObservation(() => {
         repeat()
@@ -474,7 +481,7 @@ export class InlineScenario {
     const { state, incarnations } = run
     const describer = getDescriber(instance)
     describer?.compareValue(incarnations.get(instance.id)?.result)
-    if (this.exposesValues && describer === undefined)
+    if (this.settings.exposesValues && describer === undefined)
       for (const [key, field] of Object.entries(
         summarizeValue(incarnations.get(instance.id)?.result?.value),
       ))
@@ -495,15 +502,17 @@ export class InlineScenario {
       type: 'eventually',
       // The node kinds whose state changes it observes: none.
       kinds: [],
-      isMetLater: (run, eventsMax) => needsMoreTime(this, run, eventsMax),
+      // A run that a report has prolonged has had its time.
+      isMetLater: (run, eventsMax) =>
+        !this.settings.longerWait && needsMoreTime(this, run, eventsMax),
       monitor: ([view]) => ({
         exercised: () => 1,
         ended: ({ at }) => {
           const run = this.runs.get((view as unknown as InstanceHolder).instance.environment)!
-          if (!run.state.isFinished) return checkHang(run, this.requiredAwaits, at)
-          run.state.hasDroppedWork ||= run.hasPendingWaits
+          if (!run.state.isFinished) return checkHang(run, at, this.settings.requiredAwaits)
+          if (run.hasPendingWaits) runsWithDroppedWork.add(run.state)
           // A suite does not wait for the requests that a fault has left unanswered.
-          if (this.test.hooks) run.state.hasDroppedWork = false
+          if (this.test.hooks) runsWithDroppedWork.delete(run.state)
           return null
         },
       }),

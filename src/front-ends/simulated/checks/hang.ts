@@ -21,8 +21,8 @@ import { ignoreAsyncWork } from '../../../simulator/simulation/isolation/async-w
  */
 export function checkHang(
   run: TestRun,
-  requiredAwaits: readonly string[],
   endedAt: Micros,
+  requiredAwaits: readonly string[] = [],
 ): string | null {
   const awaits = listPendingAwaits(run.state)
   const pending = new Set(awaits.map(identifyAwait))

@@ -8,9 +8,19 @@ import {
 } from '../../../real-code/inline/checks/broken-tasks.ts'
 import { mergeFlag } from '../../../real-code/inline/checks/fake-usage.ts'
 import { describeHiddenFailure } from '../../../real-code/inline/checks/hidden-failures.ts'
+import { definePerRun } from '../../../real-code/inline/run/run-state.ts'
 import { findHostUsage, type HostUsage } from '../../../real-code/shared/sockets/host-usage.ts'
 import { type DelayUse, IdleFaults, listDelayUses } from './idle-faults.ts'
 import { UnknownHosts } from './unknown-hosts.ts'
+
+interface SuiteNotes {
+  /** The kinds of fault and request that the run has had. */
+  tried: readonly string[]
+  /** Lists the faults so far in the suite's own words, for a report. */
+  describeFaults?: () => string[]
+}
+
+export const getSuiteNotes = definePerRun<SuiteNotes>(() => ({ tried: [] }))
 
 export interface RunObservations {
   readonly delays: readonly DelayUse[]
@@ -33,7 +43,7 @@ export function observeRun(run: TestRun): RunObservations {
     hasCommands: run.commands.length > 0,
     hasRunCommand: run.commands.some(({ hasRan }) => hasRan),
     delays: listDelayUses(run),
-    tried: state.tried,
+    tried: getSuiteNotes(state).tried,
     hosts: findHostUsage(state.environment),
     tasks: listTaskOutcomes(state),
     hiddenFailure: hasPassed ? describeHiddenFailure(state) : undefined,
@@ -54,7 +64,7 @@ export class TestObservations {
   hasCommands = false
   /** Whether some run has executed such a command. */
   hasRunCommand = false
-  /** See `RunState`. */
+  /** See `SuiteNotes`. */
   readonly tried = new Set<string>()
 
   add(run: RunObservations): void {

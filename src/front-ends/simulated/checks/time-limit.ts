@@ -3,7 +3,7 @@
 
 import type { TestRun } from '../../../real-code/inline/body/test-run.ts'
 import {
-  type LongerWait,
+  type RunSettings,
   terminationName,
   testNodeName,
 } from '../../../real-code/inline/run/run-state.ts'
@@ -26,8 +26,8 @@ const exactTime = minutes(180)
 /** The part of `InlineScenario` that repeats a run. */
 interface RepeatableTest {
   readonly scenario: Scenario
-  readonly latestRun: TestRun
-  longerWait: LongerWait | null
+  withRunSettings<Result>(settings: RunSettings, body: () => Result): Result
+  captureRun<Result>(body: () => Result): [Result, TestRun]
   withoutObservation<Result>(body: () => Result): Result
 }
 
@@ -46,8 +46,7 @@ export function findOverrun(inline: RepeatableTest, run: Run): Overrun | null {
 
 /** Whether a long run has failed only because `until` ended it before its body was done. */
 export function needsMoreTime(inline: RepeatableTest, run: EndedRun, eventsMax: number): boolean {
-  // A run that a report has prolonged has had its time.
-  return inline.longerWait === null && findOverrunWithin(eventsMax, inline, run) !== null
+  return findOverrunWithin(eventsMax, inline, run) !== null
 }
 
 function findOverrunWithin(
@@ -55,14 +54,13 @@ function findOverrunWithin(
   inline: RepeatableTest,
   run: EndedRun,
 ): Overrun | null {
-  inline.longerWait = { wait: 'body', by: extension }
   try {
-    return inline.withoutObservation(() => runWithoutLimit(inline, run, eventsMax))
+    return inline.withRunSettings({ longerWait: { wait: 'body', by: extension } }, () =>
+      inline.withoutObservation(() => runWithoutLimit(inline, run, eventsMax)),
+    )
   } catch {
     // Code that only this run reaches may be refused, which must not hide the failure.
     return null
-  } finally {
-    inline.longerWait = null
   }
 }
 
@@ -71,8 +69,9 @@ function runWithoutLimit(inline: RepeatableTest, run: EndedRun, eventsMax: numbe
   const variant = selectVariant(inline.scenario, plan)
   const simulation = new Simulation({ ...variant, until: variant.until + extension }, { plan })
   simulation.components.eventList.backoffFrom = run.endedAt + exactTime
-  simulation.runUntil(run.endedAt)
-  const { state, control, incarnations } = inline.latestRun
+  const [, { state, control, incarnations }] = inline.captureRun(() =>
+    simulation.runUntil(run.endedAt),
+  )
   const isExtended =
     variant.faults.some(isServiceFaults) && (control.getCallFaults()?.endsBy ?? null) !== null
   const sleepEnd = incarnations.get(testNodeName)!.findSleepEnd()

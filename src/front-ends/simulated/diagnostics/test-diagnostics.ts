@@ -1,8 +1,11 @@
-import type { RunState } from '../../../real-code/inline/run/run-state.ts'
+import { runsWithDroppedWork } from '../../../real-code/inline/body/run-ending.ts'
+import type { TestRun } from '../../../real-code/inline/body/test-run.ts'
+import { runsWithConditions } from '../../../real-code/inline/checks/conditions.ts'
+import { getKnownFailures } from '../../../real-code/inline/known/known-failures.ts'
 import type { Batch } from '../../../search/campaign/batch.ts'
 import { listSkippedDistributions } from '../../../search/campaign/batch-diagnostics.ts'
 import { decide } from '../../../search/campaign/verdict.ts'
-import { fromKeys, getOrCreate } from '../../../simulator/data/collections.ts'
+import { getOrCreate } from '../../../simulator/data/collections.ts'
 import { type Diagnostic, DiagnosticSet } from '../../../simulator/kernel/diagnostics.ts'
 import type { AcceptedFailure } from '../../../simulator/simulation/faults/fault-log.ts'
 import { reportDecision } from '../../testing/report-diagnostics.ts'
@@ -26,19 +29,18 @@ const idleCommands: Diagnostic = {
     "no generated command ever ran. Pass the commands to fc.asyncModelRun, and make sure that some command's check accepts the initial model.",
 }
 
-const checkFields = [
-  'hasConditions',
-  'hasDroppedWork',
-  'readValues',
-  'definedValues',
-  'knownFailures',
-] as const
-
 /** What a run has checked. Unlike its whole state, this can be sent to another process. */
-export type RunChecks = Pick<RunState, (typeof checkFields)[number]>
+export interface RunChecks extends Pick<TestRun, 'readValues' | 'definedValues'> {
+  readonly hasConditions: boolean
+  readonly hasDroppedWork: boolean
+  readonly knownFailures: ReadonlyMap<string, boolean>
+}
 
-export function readChecks(state: RunState): RunChecks {
-  return fromKeys(checkFields, (field) => state[field]) as RunChecks
+export function readChecks({ state, readValues, definedValues }: TestRun): RunChecks {
+  const hasConditions = runsWithConditions.has(state)
+  const hasDroppedWork = runsWithDroppedWork.has(state)
+  const knownFailures = getKnownFailures(state)
+  return { hasConditions, hasDroppedWork, readValues, definedValues, knownFailures }
 }
 
 interface TestScope {

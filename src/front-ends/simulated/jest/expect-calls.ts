@@ -12,7 +12,10 @@ import {
   noteMatcherError,
 } from '../../../real-code/inline/checks/hidden-failures.ts'
 import { isMatcherWithArgument } from '../../../real-code/inline/checks/matcher-arguments.ts'
-import { warnOfPromise } from '../../../real-code/inline/checks/run-warnings.ts'
+import {
+  getUnmatchedExpects,
+  warnOfPromise,
+} from '../../../real-code/inline/checks/run-warnings.ts'
 import { expectRejection, trackAssertion } from '../../../real-code/inline/globals/assertions.ts'
 import type { Incarnation } from '../../../real-code/inline/node/incarnation.ts'
 import { type VirtualFunction, wrapFunctions } from '../../../real-code/inline/node/wrappers.ts'
@@ -25,7 +28,7 @@ interface Expectation {
 const observeExpect: VirtualFunction = (node, [value]: unknown[], callOriginal) => {
   const matchers = callOriginal() as object
   const expectation = { node, value }
-  node.run.unmatchedExpects.set(expectation, node)
+  getUnmatchedExpects(node.run).set(expectation, node)
   forgetInspectedError(node, value)
   return observeMatchers(matchers, expectation, [])
 }
@@ -38,7 +41,7 @@ function observeMatchers(matchers: object, expectation: Expectation, modifiers: 
       if (typeof key !== 'string' || !Object.hasOwn(matchers, key)) return member
       if (typeof member !== 'function')
         return observeMatchers(member, expectation, [...modifiers, key])
-      if (isMatcherWithArgument(key)) expectation.node.run.unmatchedExpects.delete(expectation)
+      if (isMatcherWithArgument(key)) getUnmatchedExpects(expectation.node.run).delete(expectation)
       return (...args: unknown[]) =>
         callMatcher(expectation, modifiers, key, args, () => member(...args))
     },
@@ -53,7 +56,7 @@ function callMatcher(
   call: () => unknown,
 ): unknown {
   const { node, value } = expectation
-  node.run.unmatchedExpects.delete(expectation)
+  getUnmatchedExpects(node.run).delete(expectation)
   excuseRetriedExpect(node)
   noteCheckedValue(node.run, { value, matcher, isNegated: modifiers.includes('not') })
   if (modifiers.every((modifier) => modifier === 'not'))

@@ -77,13 +77,12 @@ export class EarlyRuns {
     const plan = isSystematic ? planned : planOf(inline.scenario, planned)
     const emitted = new DiagnosticSet()
     const execute = () => {
-      const run = emitted.collect(() =>
-        this.simulate(isSystematic ? createRunOptions(plan) : { plan }),
-      )
+      const options = isSystematic ? createRunOptions(plan) : { plan }
+      const [run, testRun] = inline.captureRun(() => emitted.collect(() => this.simulate(options)))
       // Reading the message of a violation may repeat the run, so it is captured too.
-      return { run, identity: getIdentity(run) }
+      return { run, testRun, identity: getIdentity(run) }
     }
-    const [[{ run, identity }, reached], handlers] = captureHandlerRuns(() =>
+    const [[{ run, testRun, identity }, reached], handlers] = captureHandlerRuns(() =>
       coverage.capture(execute),
     )
     if (dependsOnMachine(run, plan)) return {}
@@ -91,9 +90,9 @@ export class EarlyRuns {
     const passing = {
       // Nothing reads these parts of a systematic run that passes.
       run: isSystematic ? { ...run, states: {}, history: [] } : run,
-      checks: readChecks(inline.latestRun.state),
+      checks: readChecks(testRun),
       diagnostics: emitted.list(),
-      observations: observeRun(inline.latestRun),
+      observations: observeRun(testRun),
       reached,
       handlers,
     }

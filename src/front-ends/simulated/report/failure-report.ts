@@ -2,6 +2,7 @@
 // builds the error that it rejects with.
 
 import { format } from 'node:util'
+import type { Explanation } from '../../../failures/explain/explain.ts'
 import { listSections } from '../../../failures/explain/explanation-text.ts'
 import { createRecordFromExplanation } from '../../../failures/recording/create-failure-record.ts'
 import { recordRun } from '../../../failures/recording/recording.ts'
@@ -12,13 +13,11 @@ import { restrictToProperty } from '../../../failures/trials/trial-runner.ts'
 import type { CredentialFilter } from '../../../platform/credentials/credential-filter.ts'
 import { copyError, isError } from '../../../platform/credentials/data-texts.ts'
 import { formatExplanationHints } from '../../../platform/runner/reports/budgeted-explanation.ts'
+import type { TestRun } from '../../../real-code/inline/body/test-run.ts'
+import { getKnownFailures } from '../../../real-code/inline/known/known-failures.ts'
 import { readVariables } from '../../../real-code/inline/report/closure-state.ts'
 import { copyFields } from '../../../real-code/inline/report/field-copies.ts'
-import {
-  describeIdleWait,
-  getIdleTime,
-  idleWait,
-} from '../../../real-code/inline/report/idle-wait.ts'
+import { describeIdleWait, getIdleTime } from '../../../real-code/inline/report/idle-wait.ts'
 import {
   identifyAwait,
   isWaitingForImport,
@@ -27,6 +26,7 @@ import {
 } from '../../../real-code/inline/report/pending-awaits.ts'
 import {
   type OutputLine,
+  type RunSettings,
   terminationName,
   testNodeName,
 } from '../../../real-code/inline/run/run-state.ts'
@@ -46,6 +46,7 @@ import { addHiddenValuesNote } from '../../../simulator/trace/credentials.ts'
 import { conformanceErrorName, findings } from '../../../simulator/trace/violation-text.ts'
 import type { ReportOptions } from '../../testing/failure-options.ts'
 import { FailurePublisher } from '../../testing/failure-publisher.ts'
+import { getSuiteNotes } from '../checks/test-observations.ts'
 import { findOverrun, type Overrun } from '../checks/time-limit.ts'
 import { type OuterProperty, unsavedNote } from '../generated/outer-property.ts'
 import type { InlineScenario } from '../inline-scenario.ts'
@@ -105,28 +106,39 @@ export function beginReport(
   const run = found.keepsPlan ? found.run : shortenRunawayLoop(inline.scenario, found.run)
   const overrun = findOverrun(inline, run)
   const shouldSave = found.shouldSave && !overrun?.isLimitTooLow
-  const announced = withDiagnosticRuns(inline, run, () =>
+  const announced = withDiagnosticRuns(inline, run, { keepsOutput: true }, () =>
     announce(inline, files, { ...found, run, shouldSave }, overrun),
   )
+  // Known only once the plan is shrunk, but before the runs that describe it.
+  let idleStart = Infinity
+  const settings = { requiredAwaits: announced.requiredAwaits, getIdleStart: () => idleStart }
   return () =>
-    withDiagnosticRuns(inline, run, () => createError(inline, files, announced, found.run.hash))
+    withDiagnosticRuns(inline, run, settings, () => {
+      const scenario = restrictToProperty(inline.scenario, run.violations[0]!.property)
+      const explanation = shrink(inline, scenario, announced, (plan) => {
+        if (announced.skipsIdleWait)
+          idleStart = getIdleTime(inline.captureRun(() => simulate(scenario, { plan }))[1].state)
+        return describeAfterRun(inline, scenario, plan)
+      })
+      return inline.withRunSettings({ exposesValues: true, keepsOutput: true }, () =>
+        createError(inline, files, { ...announced, scenario, explanation }, found.run.hash),
+      )
+    })
 }
 
-/** Within `body`, runs capture stack traces. Their other settings are restored after it. */
+/** Within `body`, runs have `settings` and capture stack traces. */
 function withDiagnosticRuns<Result>(
   inline: InlineScenario,
   { violations }: Run,
+  settings: RunSettings,
   body: () => Result,
 ): Result {
-  const { stackTraces, exposesValues, keepsOutput, requiredAwaits } = inline
-  inline.stackTraces = 'all'
   const stopTracking = violations[0]!.property === terminationName ? trackAwaits() : null
+  const prepare = () => prepareReport(() => withDeepStacks(body))
   try {
-    return prepareReport(() => withDeepStacks(body))
+    return inline.withRunSettings({ ...settings, stackTraces: 'all' }, prepare)
   } finally {
     stopTracking?.()
-    idleWait.since = Infinity
-    Object.assign(inline, { stackTraces, exposesValues, keepsOutput, requiredAwaits })
   }
 }
 
@@ -141,11 +153,11 @@ function announce(
   const { property } = run.violations[0]!
   const cache = new RunCache(scenario, property)
   const publisher = new FailurePublisher(scenario, cache)
-  inline.keepsOutput = true
-  const recorded = publisher.recordFailure(run.plan, property, files.source)
-  const { state } = inline.latestRun
+  const record = () => publisher.recordFailure(run.plan, property, files.source)
+  const [recorded, testRun] = inline.captureRun(record)
+  const { state } = testRun
   publisher.filter.addPublicNames(scenario, files.name, files.testFile)
-  learnFromLatestRun(inline, publisher.filter)
+  learnFromRun(testRun, publisher.filter)
   if (isWaitingForImport(state))
     throw new UsageError(
       'The test waits for an import(), which needs real I/O. Import the module before simulated().',
@@ -166,8 +178,10 @@ function announce(
 }
 
 /** The fields, variables and output of async nodes are not in the events of a run. */
-function learnFromLatestRun({ latestRun }: InlineScenario, filter: CredentialFilter): void {
-  const { state, incarnations, declarations } = latestRun
+function learnFromRun(
+  { state, incarnations, declarations }: TestRun,
+  filter: CredentialFilter,
+): void {
   const fields = filter.collect(() =>
     Array.from(incarnations.values(), (node) => [
       copyFields(node.result?.value),
@@ -177,54 +191,51 @@ function learnFromLatestRun({ latestRun }: InlineScenario, filter: CredentialFil
   filter.learn([fields, state.output, state.failure?.error])
 }
 
+function shrink(
+  inline: InlineScenario,
+  scenario: Scenario,
+  { run, publisher, options: { budget }, keepsPlan, needsCallStacks }: AnnouncedFailure,
+  annotatePlan: (plan: Plan) => Plan,
+): Explanation {
+  const violation = run.violations[0]!
+  return inline.withRunSettings({ stackTraces: needsCallStacks ? 'all' : 'invariants' }, () => {
+    if (supportsSteps(scenario, violation)) inline.timerModels.learn(scenario, run.plan)
+    const options = { budget, isShrunk: keepsPlan, annotatePlan }
+    return publisher.shrink(scenario, run.plan, violation.property, options)
+  })
+}
+
 function createError(
   inline: InlineScenario,
   files: FailureFiles,
-  failure: AnnouncedFailure,
+  failure: AnnouncedFailure & { readonly scenario: Scenario; readonly explanation: Explanation },
   hash: string,
 ): Error {
   const { run, origin, shouldSave, options, outerProperty, overrun, publisher } = failure
+  const { scenario, explanation } = failure
   const { filter } = publisher
   const { budget, full = false } = options
   const { property } = run.violations[0]!
-  const scenario = restrictToProperty(inline.scenario, property)
-  inline.requiredAwaits = failure.requiredAwaits
-  inline.stackTraces = failure.needsCallStacks ? 'all' : 'invariants'
-  if (supportsSteps(scenario, run.violations[0])) inline.timerModels.learn(scenario, run.plan)
-  const explanation = publisher.shrink(scenario, run.plan, property, {
-    budget,
-    isShrunk: failure.keepsPlan,
-    annotatePlan(plan) {
-      if (failure.skipsIdleWait) {
-        simulate(scenario, { plan })
-        idleWait.since = getIdleTime(inline.latestRun.state)
-      }
-      return describeAfterRun(inline, scenario, plan)
-    },
-  })
-  inline.stackTraces = 'all'
-  inline.exposesValues = true
-  inline.keepsOutput = true
-  const recording = recordRun(scenario, explanation.plan)
-  const { state, control, fakes } = inline.latestRun
+  const [recording, testRun] = inline.captureRun(() => recordRun(scenario, explanation.plan))
+  const { state, control, fakes } = testRun
   // A refusal is a usage error, such as real I/O. It takes precedence over the failure.
   if (inline.refusal !== null) {
     publisher.discard()
     return filter.hideInError(inline.refusal)
   }
   const isSuite = Object(state.failure?.error).name === conformanceErrorName
-  learnFromLatestRun(inline, filter)
+  learnFromRun(testRun, filter)
 
   const [stuckAt] = parseFrames(
     listPendingAwaits(state).find(({ node }) => node === testNodeName)?.frame,
   )
-  const located = addMethods(inline, scenario, explanation, full)
+  const located = addMethods(testRun, scenario, explanation, full)
   const summaryData = {
     ...explanation.overview,
     steps: located.steps,
     introduction: [
-      ...(isSuite ? [] : (state.describeFaults?.() ?? [])),
-      ...describeIdleWait(),
+      ...(isSuite ? [] : (getSuiteNotes(state).describeFaults?.() ?? [])),
+      ...describeIdleWait(state),
       ...describeLongerWait(inline, scenario, explanation, state),
       ...(explanation.overview.introduction ?? []),
     ],
@@ -257,7 +268,7 @@ function createError(
       : listUserAndPackageFrames(error).slice(0, printedFramesMax)
   const { failingTrials } = failure
   const faultList =
-    (failingTrials !== undefined || state.knownFailures.size > 0) &&
+    (failingTrials !== undefined || getKnownFailures(state).size > 0) &&
     describeFailingFaults(failingTrials ?? [], control.faultLog.entries)
   // A failure that is shrunk once more keeps its first original.
   const record = { ...createRecordFromExplanation(explanation, files.source), ...files.source }

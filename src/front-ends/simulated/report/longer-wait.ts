@@ -28,24 +28,24 @@ export function describeLongerWait(
   const expired = failed.expiredWaits.get(failed.failure.error)
   const wait = expired?.position ?? 'endFaults'
   if (wait === 'endFaults' && !failed.hasEndedFaults) return []
-  inline.longerWait = { wait, by: extension }
-  let isPassing: boolean
-  try {
+  const change = `${expired ? `this ${expired.name}` : 'sim.endFaults()'} waits ${formatTime(extension)} longer`
+  const runLonger = () => {
     const variant = selectVariant(scenario, plan)
     const simulation = new Simulation({ ...variant, until: variant.until + extension }, { plan })
     simulation.steps(eventsMax)
-    isPassing = simulation.finish().violations.length === 0
+    return simulation.finish().violations.length === 0
+  }
+  try {
+    const settings = { longerWait: { wait, by: extension } } as const
+    const [isPassing, { state }] = inline.captureRun(() =>
+      inline.withRunSettings(settings, runLonger),
+    )
+    if (state.isFinished && isPassing)
+      return [`The test passes if ${change}, so it may only check too early.`]
+    const hasExpired = state.expiredWaits.get(state.failure?.error)?.position === wait
+    return hasExpired ? [`It also times out if ${change}.`] : []
   } catch {
     // Code that only this run reaches may be refused, which must not hide the failure.
     return []
-  } finally {
-    inline.longerWait = null
   }
-  const { failure, isFinished, expiredWaits } = inline.latestRun.state
-  const change = `${expired ? `this ${expired.name}` : 'sim.endFaults()'} waits ${formatTime(extension)} longer`
-  if (isFinished && isPassing)
-    return [`The test passes if ${change}, so it may only check too early.`]
-  return expiredWaits.get(failure?.error)?.position === wait
-    ? [`It also times out if ${change}.`]
-    : []
 }

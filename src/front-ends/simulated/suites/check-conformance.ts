@@ -21,6 +21,7 @@ import { formatTime, type Micros, ms, seconds } from '../../../simulator/kernel/
 import { uniform } from '../../../simulator/network/latency.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import type { Parameters, RoughSettings } from '../../../simulator/simulation/scenario/scenario.ts'
+import { getSuiteNotes } from '../checks/test-observations.ts'
 import type { SimulatedResult } from '../inline-campaign.ts'
 import { simulateVariants } from '../simulated.ts'
 import {
@@ -358,5 +359,5 @@ async function runSuite(
   const deadlines = { effect: replyDeadline, recovery: deadline }
   const pause = () => sim.sleep(pollInterval)
   await openRequests.requireSettled(running, deadlines, pause, createHangViolation)
-  findCurrentNode()!.run.tried = [openRequests.createCountLabel(running)]
+  getSuiteNotes(findCurrentNode()!.run).tried = [openRequests.createCountLabel(running)]
 }

@@ -50,7 +50,7 @@ export class AssertionCount {
   /** Call it when the test's work has ended. Returns false if it has failed or refused the run. */
   check(): boolean {
     // The result of such a run does not count.
-    if (this.run.isProbe || this.run.refusal !== null) return true
+    if (this.run.purpose === 'probe' || this.run.refusal !== null) return true
     return listExpectStatesInRun().every((state) => this.checkState(state))
   }
 

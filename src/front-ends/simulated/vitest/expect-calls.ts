@@ -9,14 +9,19 @@ import { noteCheckedValue } from '../../../real-code/inline/checks/checked-lists
 import {
   callMatcherWithChecks,
   excuseRetriedExpect,
+  expectError,
   expectErrors,
   forgetInspectedError,
   isChaiError,
+  latestExpects,
   noteFailedComparison,
   noteMatcherError,
 } from '../../../real-code/inline/checks/hidden-failures.ts'
 import { isMatcherWithArgument } from '../../../real-code/inline/checks/matcher-arguments.ts'
-import { warnOfPromise } from '../../../real-code/inline/checks/run-warnings.ts'
+import {
+  getUnmatchedExpects,
+  warnOfPromise,
+} from '../../../real-code/inline/checks/run-warnings.ts'
 import { addSpy } from '../../../real-code/inline/globals/spies.ts'
 import type { Incarnation } from '../../../real-code/inline/node/incarnation.ts'
 import {
@@ -47,21 +52,21 @@ const withTest: VirtualFunction = (node, _, callOriginal, assertion: { __flags: 
   let value = flags.object
   let hasBegun = false
   addSpy(value)
-  run.unmatchedExpects.set(flags, node)
-  run.latestExpect = flags
+  getUnmatchedExpects(run).set(flags, node)
+  latestExpects.set(run, flags)
   forgetInspectedError(node, value)
   Object.defineProperty(flags, 'object', {
     get() {
       if (hasBegun) return value
       hasBegun = true
-      run.unmatchedExpects.delete(flags)
+      getUnmatchedExpects(run).delete(flags)
       excuseRetriedExpect(node)
       return value
     },
     // `rejects` stores the error here, which the test therefore expects.
     set(outcome: Error) {
       value = outcome
-      run.expectError(outcome)
+      expectError(run, outcome)
       if (flags.promise === 'rejects') noteAssertedValue(run, outcome)
     },
   })
@@ -69,7 +74,7 @@ const withTest: VirtualFunction = (node, _, callOriginal, assertion: { __flags: 
     get(_, key) {
       const member = Reflect.get(result, key)
       if (typeof member === 'function' && isMatcherWithArgument(key))
-        run.unmatchedExpects.delete(flags)
+        getUnmatchedExpects(run).delete(flags)
       return member
     },
   })

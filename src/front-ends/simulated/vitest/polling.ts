@@ -5,7 +5,10 @@ import { trackAssertion } from '../../../real-code/inline/globals/assertions.ts'
 import { getDeadlines } from '../../../real-code/inline/node/deadlines.ts'
 import type { Incarnation } from '../../../real-code/inline/node/incarnation.ts'
 import { wrapFunctions } from '../../../real-code/inline/node/wrappers.ts'
-import type { FailedAssertion } from '../../../real-code/inline/run/run-state.ts'
+import {
+  type FailedAssertion,
+  getFailedAssertions,
+} from '../../../real-code/inline/run/failed-assertions.ts'
 import { ms } from '../../../simulator/kernel/time.ts'
 import { isThenable } from '../../../simulator/node/step.ts'
 import { type MatcherCall, PolledMatcher } from './polled-matcher.ts'
@@ -51,7 +54,7 @@ function wait(
       status = 'idle'
       lastError = error
       if (method === 'waitUntil') settle(reject, addMessage(error, message))
-      else run.failedAssertions.delete(error as Error)
+      else getFailedAssertions(run).delete(error as Error)
     }
     const check = () => {
       if (status !== 'idle') return status
@@ -113,9 +116,9 @@ async function retry(
       if (signal.aborted) break
       return result
     } catch (error) {
-      if (error !== lastError) failure = run.failedAssertions.get(error as Error)
+      if (error !== lastError) failure = getFailedAssertions(run).get(error as Error)
       lastError = error
-      run.failedAssertions.delete(error as Error)
+      getFailedAssertions(run).delete(error as Error)
     } finally {
       getDeadlines(node).clear(expire)
     }
@@ -126,7 +129,7 @@ async function retry(
   lastError ??= new Error("expect.poll() function didn't resolve in time.")
   // Only now does the error count as a failed check, which a `catch` must not hide.
   if (failure)
-    run.failedAssertions.set(lastError as Error, { ...failure, eventCount: node.eventCount })
+    getFailedAssertions(run).set(lastError as Error, { ...failure, eventCount: node.eventCount })
   run.expiredWaits.set(lastError, timedWait)
   throw addMessage(lastError, options.message)
 }

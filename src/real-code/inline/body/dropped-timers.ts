@@ -33,19 +33,19 @@ function runDropped(node: Incarnation, callback: () => void): void {
 
 function runDroppedTimers(node: Incarnation, ...selections: TimerSelection[]): void {
   const { run } = node
-  const { isOver } = run
+  const { phase } = run
   const lineCount = run.output?.length ?? 0
-  run.isOver = true
+  run.end()
   for (let round = 0; round < roundsMax; round++)
     for (const take of selections) for (const callback of take(node)) runDropped(node, callback)
   run.output?.splice(lineCount)
-  run.isOver = isOver
+  run.phase = phase
 }
 
 /** Undoes what a run has left in modules and in the process. */
 export function releaseRun({ state: run, allIncarnations }: TestRun): void {
   if (run.isOver) return
-  run.isOver = true
+  run.end()
   for (const node of allIncarnations) runDroppedTimers(node, takeImmediates, takeUnrefTimeouts)
   for (const cleanup of run.cleanups.splice(0)) cleanup()
   cancelLeakedTimers()

@@ -3,7 +3,7 @@
 
 import { isAssertionError } from '../../shared/swallowed-errors.ts'
 import { beginAttempt, noteDeliveredFailure } from '../checks/alternatives.ts'
-import { noteTaskError } from '../checks/broken-tasks.ts'
+import { getSucceededTasks, noteTaskError } from '../checks/broken-tasks.ts'
 import type { Incarnation } from '../node/incarnation.ts'
 import { createUnfinishedError } from '../node/sim-node.ts'
 import type { Watchers } from '../node/watchers.ts'
@@ -45,7 +45,7 @@ export function runOnNode(
     const createCrashError = () =>
       createRejection('CrashError', `${name} crashed during run()`, origin)
     const onResult = (result: unknown) => {
-      run.succeededTasks.add(source)
+      getSucceededTasks(run).add(source)
       excuseEarlierAttempts()
       resolve(result)
     }

@@ -3,6 +3,7 @@
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { DriverControl } from '../../../simulator/simulation/loop/driver-control.ts'
 import { findExitDeadline, mayExit } from '../../shared/swallowed-errors.ts'
+import { getPendingAssertions } from '../globals/assertions.ts'
 import { type Incarnation, wakeUpTimer } from '../node/incarnation.ts'
 import type { Watchers } from '../node/watchers.ts'
 import { getOwner } from '../run/ownership.ts'
@@ -17,6 +18,9 @@ const assertingEventsMax = 2_000
 /** Limits the cost of waiting for an exit while nodes are busy. */
 const exitEventsMax = 20_000
 
+/** The runs that have ended while work that their body did not await was still running. */
+export const runsWithDroppedWork = new WeakSet<object>()
+
 /** Waits, as vitest does, for the asynchronous assertions that the test has not awaited. */
 export function waitForAssertions(
   watchers: Watchers,
@@ -27,7 +31,10 @@ export function waitForAssertions(
     const owner = getOwner(assertion) as Incarnation | undefined
     return owner?.run === test.run && owner.isAlive
   }
-  const listPending = () => [...testRunner.listPendingAssertions(), ...test.run.assertions]
+  const listPending = () => [
+    ...testRunner.listPendingAssertions(),
+    ...getPendingAssertions(test.run),
+  ]
   const begun = new Set(listPending().filter(isLive))
   watchers.watch(test, () => {
     const isSettled = !listPending().some((it) => begun.has(it) && isLive(it))
@@ -49,7 +56,7 @@ export function finishUnawaitedWork(
   const isWaiting = (sources: number) => test.continuations!.size > 0 && sources > 0
   const hasWork = () => isWaiting(test.refCount + test.calls.size + test.intervalCount)
   watchers.rejectPendingWaits(test)
-  test.run.isWindingDown = true
+  test.run.phase = 'unawaited-work'
   if (test.continuations!.size === 0) onFinished()
   else {
     let hasDeadline = false
@@ -66,7 +73,7 @@ export function finishUnawaitedWork(
       }
       const isCutShort = isWaiting(test.refCount + test.calls.size)
       const awaitsMessage = test.messageHandler !== null && isWaiting(test.unansweredCount)
-      test.run.hasDroppedWork = isCutShort || awaitsMessage
+      if (isCutShort || awaitsMessage) runsWithDroppedWork.add(test.run)
       if (!isCutShort && watchers.rejectPendingWaits(test)) test.wake(onFinished)
       else onFinished()
       return true
@@ -83,14 +90,14 @@ export function completeRun(
   until: Micros,
 ): void {
   const { run } = test
-  if (run.isProbe) return
+  if (run.purpose === 'probe') return
   const deadline = Math.min(findExitDeadline(run.environment), until - 1)
   if (deadline <= run.environment.now) {
     control.complete()
     return
   }
   let eventCount = 0
-  run.isAwaitingExits = true
+  run.phase = 'awaiting-exits'
   control.stopFaults()
   control.continueForErrors((instance) => run.failure !== null || mayExit(instance))
   control.setTimer(deadline, () => control.complete())

@@ -21,7 +21,7 @@ import type {
 import type { ConditionMethod } from '../../../simulator/simulation/properties/violation.ts'
 import { getNodeLocations } from '../../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
-import { markAssertedFailures } from '../checks/asserted-failures.ts'
+import { markAssertedFailures, trackAssertedValues } from '../checks/asserted-failures.ts'
 import { failIfHidden } from '../checks/hidden-failures.ts'
 import {
   warnOfGenerator,
@@ -66,6 +66,9 @@ export class TestRun {
   readonly fakes: FakeNodes
   readonly injectedFaults: Fault[] = []
   readonly allIncarnations: Incarnation[] = []
+  /** The async nodes whose `handle.value` was read, and those whose function returned one. */
+  readonly readValues = new Set<string>()
+  readonly definedValues = new Set<string>()
   /** The commands of `fc.commands` among its operations. */
   commands: readonly CommandWrapper[] = []
   readonly control: DriverControl
@@ -75,7 +78,6 @@ export class TestRun {
   private readonly waits: Waits
   private readonly assertions: { check(): boolean } | undefined
   private acceptsDeclarations = true
-  private hasBodyReturned = false
   private isEndingFaults = false
 
   constructor(
@@ -90,9 +92,9 @@ export class TestRun {
     this.fakes = new FakeNodes(state, discoveries, scenario?.diagnostics)
     this.waits = new Waits(state, this.watchers, this.incarnations)
     this.assertions = testRunner.beginAssertionCount?.(state, discoveries)
-    state.isDiscovery = scenario === null
+    if (scenario === null) state.purpose = 'discovery'
     if (control.calls && !control.plan.faults.some(({ fault }) => fault.type === 'call'))
-      state.assertedIdentifiers = new Set()
+      trackAssertedValues(state)
     control.onStateChange((isWithinEvent) => {
       if (!isWithinEvent) this.fakes.detectCrashes()
       return this.evaluateWatchers(isWithinEvent)
@@ -115,7 +117,7 @@ export class TestRun {
       return this.state.failure !== null
     }
     const end = () => {
-      this.state.isFinished = true
+      this.state.phase = 'finished'
       this.fakes.finish()
       markAssertedFailures(this.state, this.control.calls)
       if (checkHiddenFailures() || this.assertions?.check() === false) return
@@ -128,7 +130,7 @@ export class TestRun {
       completeRun(this.control, this.watchers, test, this.scenario!.until)
     }
     const onSettled = () => {
-      this.state.isFinished = this.hasBodyReturned = true
+      this.state.phase = 'returned'
       if (runsToEndTime) runFinishHooks(test, end)
       else
         test.wake(() =>
@@ -183,7 +185,7 @@ export class TestRun {
     node.describer?.state.variables.watch('start', start)
     const setResult = (value: unknown) => {
       node.result = { value }
-      if (value !== undefined) this.state.definedValues.add(node.name)
+      if (value !== undefined) this.definedValues.add(node.name)
     }
     runAsOwner(node, () => {
       const result = start(createSimNode(node))
@@ -275,7 +277,7 @@ export class TestRun {
     }
     const readAsyncValue = () => {
       // A node that is down has no value, whatever its function returns.
-      if (instance?.up !== false) this.state.readValues.add(name)
+      if (instance?.up !== false) this.readValues.add(name)
       this.waits.noteRead(name)
       return getValue()
     }
@@ -310,7 +312,7 @@ export class TestRun {
       )
       const hasHealed = healAt !== null && caller.instance.environment.now >= healAt
       // Stops a background loop that has outlived the body.
-      if ((hasHealed || this.state.hasEndedFaults) && this.hasBodyReturned)
+      if ((hasHealed || this.state.hasEndedFaults) && this.state.phase !== 'body')
         return new Promise(() => {})
       is.ensure(
         !this.state.hasEndedFaults,
@@ -346,7 +348,7 @@ export class TestRun {
         this.isEndingFaults = false
       },
     )
-    const { longerWait } = this.state
+    const { longerWait } = this.state.settings
     return longerWait?.wait === 'endFaults'
       ? ended.then(() => this.waits.sleep(longerWait.by))
       : ended

@@ -47,7 +47,7 @@ export class Waits {
     is.limit(is.time({ min: 0 }))(timeout, 'the timeout of sim.until')
     const caller = getCaller(this.state)
     const origin = this.state.isDiagnostic ? captureStack() : null
-    const { promise, resolve, reject } = createDeferred()
+    const { promise, resolve, reject } = Promise.withResolvers()
     const evaluate = guardCondition(this.state, condition, 'sim.until')
     const wait = this.state.beginWait('sim.until')
     let hasTimedOut = false
@@ -79,7 +79,8 @@ export class Waits {
   always(test: Incarnation, check: () => unknown): void {
     is.callback()(check, 'the argument of sim.always')
     // Every trial of shrinking needs this stack, and only its first frames.
-    const origin = this.state.locatesInvariants ? captureStack(true) : null
+    const { isDiagnostic, settings } = this.state
+    const origin = isDiagnostic || settings.stackTraces ? captureStack(true) : null
     const evaluate = guardCondition(this.state, check, 'sim.always')
     const checkInvariant = () => {
       try {
@@ -93,14 +94,4 @@ export class Waits {
     }
     this.watchers.watch(test, checkInvariant, undefined, 'sim.always')
   }
-}
-
-function createDeferred() {
-  let resolve: (value: unknown) => void = () => {}
-  let reject: (error: Error) => void = () => {}
-  const promise = new Promise((onValue, onError) => {
-    resolve = onValue
-    reject = onError
-  })
-  return { promise, resolve, reject }
 }

@@ -2,17 +2,18 @@
 
 import { types } from 'node:util'
 import type { Incarnation } from '../node/incarnation.ts'
+import { getFailedAssertions } from '../run/failed-assertions.ts'
 import type { RunState } from '../run/run-state.ts'
 
 /** Call it when the body receives the error of a task of `handle.run`. */
 export function noteDeliveredFailure(caller: Incarnation, task: string, error: unknown): void {
-  const failure = caller.run.failedAssertions.get(error as Error)
+  const failure = getFailedAssertions(caller.run).get(error as Error)
   if (failure !== undefined && caller.instance.spec.definition.isDriver) failure.task = task
 }
 
 /** Call it when a task is requested. Its success excuses the failures that the body has had of it. */
-export function beginAttempt({ failedAssertions }: RunState, task: string): () => void {
-  const retried = [...failedAssertions.values()].filter((failure) => failure.task === task)
+export function beginAttempt(run: RunState, task: string): () => void {
+  const retried = [...getFailedAssertions(run).values()].filter((it) => it.task === task)
   return () => {
     for (const failure of retried) failure.isExcused = true
   }
@@ -25,7 +26,7 @@ export function excuseAlternatives({ run, instance }: Incarnation, alternatives:
   let hasSucceeded = false
   const excuse = () => {
     for (const error of hasSucceeded ? errors.splice(0) : []) {
-      const failure = run.failedAssertions.get(error)
+      const failure = getFailedAssertions(run).get(error)
       if (failure !== undefined) failure.isExcused = true
     }
   }

@@ -25,6 +25,13 @@ const missingReplyPattern =
 /** What the method of a fake has thrown, by the reply that describes it. */
 export const thrownValues = new WeakMap<object, unknown>()
 
+/** Only a run that may be the baseline of systematic runs has an entry. */
+const assertedIdentifiers = new WeakMap<RunState, Set<unknown>>()
+
+export function trackAssertedValues(run: RunState): void {
+  assertedIdentifiers.set(run, new Set())
+}
+
 function listIdentifiers(value: unknown, depth = 0): unknown[] {
   // The name of a built-in class, such as `TypeError`, identifies no failure.
   if (typeof value === 'string') return value === '' || value in globalThis ? [] : [value]
@@ -44,9 +51,10 @@ function readField(value: object, field: string): unknown {
 
 /** Call it with an error that the test expects, or a value that an assertion has found equal. */
 export function noteAssertedValue(run: RunState, value: unknown): void {
+  const asserted = assertedIdentifiers.get(run)
   // A `sim.until` that times out is no call.
-  if (run.assertedIdentifiers === null || run.expiredWaits.has(value)) return
-  for (const identifier of listIdentifiers(value)) run.assertedIdentifiers.add(identifier)
+  if (asserted === undefined || run.expiredWaits.has(value)) return
+  for (const identifier of listIdentifiers(value)) asserted.add(identifier)
 }
 
 /** Call it when a matcher that is not negated has passed. */
@@ -56,7 +64,7 @@ export function notePassedMatcher(
   matcher: string,
   [expected, propertyValue]: readonly unknown[],
 ): void {
-  if (run.assertedIdentifiers === null) return
+  if (!assertedIdentifiers.has(run)) return
   if (!types.isProxy(received) && received instanceof Error) noteAssertedValue(run, received)
   else if (equalityMatchers.test(matcher)) noteAssertedValue(run, expected)
   else if (matcher === 'toHaveProperty' && fields.includes(`${expected}`.split(/[.,]/).at(-1)!))
@@ -73,7 +81,7 @@ function isAsserted({ reply, outcome }: Call, asserted: ReadonlySet<unknown>): b
 
 /** Call it when the test's work has ended. */
 export function markAssertedFailures(run: RunState, calls: readonly Call[] = []): void {
-  const asserted = run.assertedIdentifiers
+  const asserted = assertedIdentifiers.get(run)
   for (const call of asserted?.size ? calls : [])
     if (!hasSucceeded(call) && isAsserted(call, asserted!)) call.isFailureAsserted = true
 }

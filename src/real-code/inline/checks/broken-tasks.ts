@@ -5,27 +5,31 @@
 import { types } from 'node:util'
 import type { Diagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import { parseFrames } from '../../../simulator/kernel/stack-frames.ts'
-import type { RunState } from '../run/run-state.ts'
+import { definePerRun, type RunState } from '../run/run-state.ts'
 
 /** For each task, the text of its error, or `null` if it has succeeded at least once. */
 export type TaskOutcomes = ReadonlyMap<string, string | null>
 
+/** The sources of the tasks that have returned. */
+export const getSucceededTasks = definePerRun(() => new Set<string>())
+
+/** The source of the task that threw each `TypeError` or `ReferenceError` that is not expected. */
+export const getTaskErrors = definePerRun(() => new Map<Error, string>())
+
 export function noteTaskError(run: RunState, task: string, error: unknown): void {
   const isMistake = types.isNativeError(error) && /^(?:Type|Reference)Error$/.test(error.name)
-  if (isMistake) run.taskErrors.set(error, task)
+  if (isMistake) getTaskErrors(run).set(error, task)
 }
 
-export function listTaskOutcomes({
-  taskErrors,
-  succeededTasks,
-  testFiles,
-}: RunState): TaskOutcomes {
-  const outcomes = new Map([...succeededTasks].map((task) => [task, null as string | null]))
-  for (const [error, task] of taskErrors) {
+export function listTaskOutcomes(run: RunState): TaskOutcomes {
+  const outcomes = new Map<string, string | null>(
+    [...getSucceededTasks(run)].map((it) => [it, null]),
+  )
+  for (const [error, task] of getTaskErrors(run)) {
     if (outcomes.has(task)) continue
     // `fetch` reports a network error as a `TypeError` with a cause.
     const [frame] = 'cause' in error ? [] : parseFrames(error.stack)
-    if (frame !== undefined && !frame.isAsync && testFiles?.includes(frame.path))
+    if (frame !== undefined && !frame.isAsync && run.testFiles?.includes(frame.path))
       outcomes.set(task, `${error.name}: ${error.message}`)
   }
   return outcomes

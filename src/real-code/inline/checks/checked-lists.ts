@@ -3,9 +3,8 @@
 // check then gets the same list with more entries. A list that the body clears has no more.
 
 import { types } from 'node:util'
-import { getOrCreate } from '../../../simulator/data/collections.ts'
 import type { Diagnostic } from '../../../simulator/kernel/diagnostics.ts'
-import type { RunState } from '../run/run-state.ts'
+import { definePerRun, type RunState } from '../run/run-state.ts'
 
 /** The arrays, sets and maps that one run has given to `expect`. */
 export class CheckedLists {
@@ -35,11 +34,8 @@ export const grownList: Diagnostic = {
 }
 
 const checkedBefore = new WeakSet<object>()
-const listsByRun = new WeakMap<RunState, CheckedLists>()
 
-export function getCheckedLists(run: RunState): CheckedLists {
-  return getOrCreate(listsByRun, run, () => new CheckedLists())
-}
+export const getCheckedLists = definePerRun(() => new CheckedLists())
 
 interface MatcherCall {
   readonly value: unknown

@@ -16,6 +16,9 @@ import { observePromises } from './continuations.ts'
 const itemTests = ['every', 'some', 'filter', 'find']
 const itemTestDepthMax = 6
 
+/** The runs that have used `sim.until` or `sim.always`. */
+export const runsWithConditions = new WeakSet<RunState>()
+
 let isEvaluating = false
 
 /** Whether the running code is a function that was given to `sim.until` or `sim.always`. */
@@ -27,7 +30,7 @@ export function guardCondition(
   condition: () => unknown,
   method: 'sim.until' | 'sim.always',
 ): () => unknown {
-  state.hasConditions = true
+  runsWithConditions.add(state)
   const refuse = (mistake: string) =>
     state.refuse(new UsageError(`The function given to ${method} ${mistake}.`))
   if (types.isGeneratorFunction(condition)) throw refuse('is a generator. Remove the *')

@@ -35,7 +35,12 @@ export class FirstRuns {
   /** @param test The test node of a run that has just begun. `repeat` returns that of a new one. */
   add(test: Incarnation, repeat: () => Incarnation): void {
     // A swarm may have any number of variants to discover.
-    if (test.run.isDiscovery && this.runs.length > 0 && readOutcome(test).failure === null) return
+    if (
+      test.run.purpose === 'discovery' &&
+      this.runs.length > 0 &&
+      readOutcome(test).failure === null
+    )
+      return
     const run: FirstRun = { test, repeat, region: getActiveRegion() }
     this.runs.push(run)
     test.run.cleanups.push(() => Object.assign(run, { outcome: readOutcome(test) }))
@@ -52,17 +57,17 @@ export class FirstRuns {
     this.runs = this.runs.filter((run) => !due.includes(run))
     // A full run that fails is usually the reported one, which has just been repeated.
     for (const { test, repeat, region, outcome = readOutcome(test) } of due)
-      if (outcome.failure === null ? hasFailed : !hasFailed || test.run.isDiscovery)
+      if (outcome.failure === null ? hasFailed : !hasFailed || test.run.purpose === 'discovery')
         requireSameOutcome(outcome, readOutcome(withRegion(region, repeat)))
   }
 }
 
 function readOutcome(test: Incarnation): Outcome {
-  const { refusal, failure, isDiscovery } = test.run
+  const { refusal, failure, purpose } = test.run
   return {
     // An error that follows a refusal is probably its effect.
     failure: (refusal === null ? failure : null) ?? findHiddenFailure(test, 0),
-    timeouts: isDiscovery ? test.listTimeouts() : [],
+    timeouts: purpose === 'discovery' ? test.listTimeouts() : [],
   }
 }
 

@@ -22,10 +22,12 @@ import { isUserPath, parseFrames, type StackFrame } from '../../../simulator/ker
 import type { SimulatedEnvironment } from '../../../simulator/simulation/loop/simulated-environment.ts'
 import { findCurrentNode, type Incarnation } from '../node/incarnation.ts'
 import { type VirtualFunction, wrap } from '../node/wrappers.ts'
+import { getFailedAssertions } from '../run/failed-assertions.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
 import type { RunState } from '../run/run-state.ts'
 import { testRunner } from '../run/test-runner.ts'
 import { type CapturedStack, captureStack, findUserFrame, withoutStacks } from '../stack-frames.ts'
+import { getTaskErrors } from './broken-tasks.ts'
 import { isInCondition } from './conditions.ts'
 
 /** Every run's stack traces have this many frames, so a run and its repetition agree on them. */
@@ -38,26 +40,29 @@ const caughtCheck: Diagnostic = {
   message: '',
 }
 
+/** The flags of each run's latest call of vitest's `expect`. */
+export const latestExpects = new WeakMap<RunState, { readonly soft?: boolean }>()
+
 export function noteFailedAssertion(node: Incarnation, error: Error): void {
   const { run, name, eventCount } = node
-  if (run.isAwaitingExits) return
+  if (run.phase === 'awaiting-exits') return
   // vitest itself reports the failure of `expect.soft`.
-  const isExcused = !isOfAssert(error) && run.latestExpect?.soft === true
+  const isExcused = !isOfAssert(error) && latestExpects.get(run)?.soft === true
   const isReplaceable = !isOfAssert(error) && !isChaiError(error)
-  run.failedAssertions.set(error, { node: name, eventCount, isExcused, isReplaceable })
+  getFailedAssertions(run).set(error, { node: name, eventCount, isExcused, isReplaceable })
 }
 
 /** A matcher may also fail with an ordinary error, as `toBeLessThan` does for `undefined`. */
 export function noteMatcherError(node: Incarnation, error: unknown): void {
   // This one only postpones a condition, as when a table is locked.
   if (error instanceof UnavailableStateError) return
-  if (types.isNativeError(error) && !node.run.failedAssertions.has(error))
+  if (types.isNativeError(error) && !getFailedAssertions(node.run).has(error))
     noteFailedAssertion(node, error)
 }
 
 /** Call it if an error of chai comes from a comparison, and not from `expect.fail`. */
 export function noteFailedComparison({ run }: Incarnation, error: unknown): void {
-  const failure = run.failedAssertions.get(error as Error)
+  const failure = getFailedAssertions(run).get(error as Error)
   if (failure !== undefined) failure.isReplaceable = true
 }
 
@@ -112,7 +117,7 @@ export function observeAssertionErrors(customMatcherError: unknown): void {
 
 /** Wraps a check such as `assert.throws`: what fails during a call that passes is expected. */
 export const expectErrors: VirtualFunction = ({ run }, _, callOriginal) => {
-  const { size } = run.failedAssertions
+  const { size } = getFailedAssertions(run)
   const result = callOriginal()
   keepFirstFailures(run, size)
   return result
@@ -120,14 +125,21 @@ export const expectErrors: VirtualFunction = ({ run }, _, callOriginal) => {
 
 /** A custom matcher may catch the failures of its own checks. An async one has not passed yet. */
 export function callMatcherWithChecks({ run }: Incarnation, call: () => unknown): unknown {
-  const { size } = run.failedAssertions
+  const { size } = getFailedAssertions(run)
   const result = call()
   if (!types.isPromise(result)) keepFirstFailures(run, size)
   return result
 }
 
-function keepFirstFailures({ failedAssertions }: RunState, count: number): void {
-  for (const error of [...failedAssertions.keys()].slice(count)) failedAssertions.delete(error)
+function keepFirstFailures(run: RunState, count: number): void {
+  const failures = getFailedAssertions(run)
+  for (const error of [...failures.keys()].slice(count)) failures.delete(error)
+}
+
+/** Notes that the test expects this error, so a `catch` does not hide it. */
+export function expectError(run: RunState, error: unknown): void {
+  getFailedAssertions(run).delete(error as Error)
+  getTaskErrors(run).delete(error as Error)
 }
 
 /**
@@ -137,12 +149,12 @@ function keepFirstFailures({ failedAssertions }: RunState, count: number): void 
 export function forgetInspectedError({ run }: Incarnation, value: unknown): void {
   const isAbout = (error: Error) =>
     [error, error.message, error.name, `${error.name}: ${error.message}`].includes(value as Error)
-  for (const error of run.taskErrors.keys()) if (isAbout(error)) run.taskErrors.delete(error)
-  for (const [error, failure] of run.failedAssertions)
+  for (const error of getTaskErrors(run).keys().filter(isAbout)) getTaskErrors(run).delete(error)
+  for (const [error, failure] of getFailedAssertions(run))
     if (isAbout(error)) failure.isReplaceable = false
-  if (!run.failedAssertions.has(value as Error)) return
+  if (!getFailedAssertions(run).has(value as Error)) return
   if (isOfAssert(value) && (value as AssertionError).operator !== 'fail')
-    run.failedAssertions.delete(value as Error)
+    getFailedAssertions(run).delete(value as Error)
 }
 
 /**
@@ -151,11 +163,11 @@ export function forgetInspectedError({ run }: Incarnation, value: unknown): void
  */
 export function excuseRetriedExpect(node: Incarnation): void {
   const { run, name, eventCount, instance } = node
-  if (run.failedAssertions.size === 0) return
+  if (getFailedAssertions(run).size === 0) return
   excuseReplacedExpect(node)
   if (!instance.spec.definition.isDriver) return
   let line: string | undefined
-  for (const [error, failure] of run.failedAssertions) {
+  for (const [error, failure] of getFailedAssertions(run)) {
     const hasWaited = failure.eventCount < eventCount || isInCondition()
     if (failure.isExcused || failure.node !== name || !hasWaited) continue
     line ??= findLine(captureStack())
@@ -166,7 +178,7 @@ export function excuseRetriedExpect(node: Incarnation): void {
 /** In `try { expect(…) } catch { expect(…) }`, the same function goes on at once to a later check. */
 function excuseReplacedExpect({ run, name, eventCount }: Incarnation): void {
   let current: StackFrame[] | undefined
-  for (const [error, failure] of run.failedAssertions) {
+  for (const [error, failure] of getFailedAssertions(run)) {
     const isRecent = failure.node === name && failure.eventCount === eventCount
     if (failure.isExcused || !failure.isReplaceable || !isRecent) continue
     current ??= listTestCallers(run, captureStack())
@@ -202,11 +214,12 @@ function findLine(captured: CapturedStack): string | undefined {
  * @param lastEvent The test node's `eventCount` when the body returned.
  */
 export function findHiddenFailure(
-  { run: { testFiles, failedAssertions }, name }: Incarnation,
+  { run, name }: Incarnation,
   lastEvent: number,
 ): { readonly error: Error; readonly node: string } | null {
+  const { testFiles } = run
   if (testFiles === null) return null
-  for (const [error, failure] of failedAssertions) {
+  for (const [error, failure] of getFailedAssertions(run)) {
     if (isOfAssert(error) && !failure.isExcused) {
       const isInTest = listCallerPaths(error).map((path) => testFiles.includes(path))
       // An `assert` that passes cannot be observed. So it counts as retried if the body has caught
@@ -226,7 +239,7 @@ export function failIfHidden(
   levels: DiagnosticLevels | undefined,
 ): void {
   const { run } = test
-  if (run.failure !== null || run.failedAssertions.size === 0) return
+  if (run.failure !== null || getFailedAssertions(run).size === 0) return
   if (!applyLevels([caughtCheck], levels).some(isErrorLevel)) return
   const hidden = findHiddenFailure(test, lastEvent)
   if (hidden === null) return
@@ -255,7 +268,7 @@ function takeDirectCallers(frames: readonly StackFrame[], start: number): StackF
 /** Returns a warning about the first hidden failure of a run that passed. */
 export function describeHiddenFailure(state: RunState): string | undefined {
   const { seed } = state.environment as SimulatedEnvironment
-  const [first] = state.failedAssertions
+  const [first] = getFailedAssertions(state)
   if (first === undefined) return undefined
   const [error, { node }] = first
   return `an assertion failed on '${node}' with ${formatRunName(seed)}, but a catch or a pending finally hid the error: ${error.message}\nIgnore this if the test expects that error or retries the check; expect(…).rejects, toThrow, expect.poll and sim.until do so without a warning.`

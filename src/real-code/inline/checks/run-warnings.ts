@@ -7,7 +7,7 @@ import { emitDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
 import type { Incarnation } from '../node/incarnation.ts'
 import type { Watchers } from '../node/watchers.ts'
-import { terminationName } from '../run/run-state.ts'
+import { definePerRun, terminationName } from '../run/run-state.ts'
 
 /**
  * `a.value?.x === b.value?.x` is true while neither node has a value. If the last of the `nodes`
@@ -68,9 +68,12 @@ function warnOfUncheckedMessage({ run, lastSend, instance }: Incarnation): void 
     })
 }
 
+/** The node of each `expect(…)` whose matcher has not been called. */
+export const getUnmatchedExpects = definePerRun(() => new Map<object, Incarnation>())
+
 export function warnOfUnmatchedExpect({ run }: Incarnation): void {
   // A crash may come between `expect(…)` and a matcher whose argument is awaited.
-  if ([...run.unmatchedExpects.values()].some(({ isAlive }) => isAlive))
+  if ([...getUnmatchedExpects(run).values()].some(({ isAlive }) => isAlive))
     emitDiagnostic({
       code: 'suspicious-code',
       case: 'empty-check',

@@ -96,7 +96,7 @@ export class ConnectionPool {
       return Promise.reject(this.createError(message.type, origin))
     }
     return new Promise((resolve, reject) => {
-      if (caller.run.isDiscovery || caller.hasExited) return
+      if (caller.run.purpose === 'discovery' || caller.hasExited) return
       const id = caller.run.allocateCallId(caller.name)
       connection.calls.set(id, {
         request,

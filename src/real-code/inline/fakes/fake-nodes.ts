@@ -112,7 +112,7 @@ export class FakeNodes {
   /** Call it when the test has finished or failed. It may refuse the run. */
   finish(): void {
     const { run, sharing, discoveries } = this.context
-    if (run.refusal !== null || run.isProbe) return
+    if (run.refusal !== null || run.purpose === 'probe') return
     for (const shared of sharing.fakes) shared.finish()
     discoveries.survivingState.finishRun(run, this.log)
   }

@@ -3,17 +3,21 @@
 import assert from 'node:assert'
 import { types } from 'node:util'
 import { noteAssertedValue } from '../checks/asserted-failures.ts'
-import { expectErrors } from '../checks/hidden-failures.ts'
+import { expectError, expectErrors } from '../checks/hidden-failures.ts'
 import type { Incarnation } from '../node/incarnation.ts'
 import { trapCallsInNodes, type VirtualFunction, wrap, wrapFunctions } from '../node/wrappers.ts'
 import { getCurrentOwner } from '../run/ownership.ts'
+import { definePerRun } from '../run/run-state.ts'
+
+/** The unsettled results of assertions such as `assert.rejects` and `expect.poll`. */
+export const getPendingAssertions = definePerRun(() => new Set<object>())
 
 /** Makes the end of a run wait for an assertion, as it does for `expect(…).rejects`. */
 export function trackAssertion({ run }: Incarnation, pending: unknown): Promise<unknown> {
   const assertion: Promise<unknown> = (pending as Promise<unknown>).finally(() =>
-    run.assertions.delete(assertion),
+    getPendingAssertions(run).delete(assertion),
   )
-  run.assertions.add(assertion)
+  getPendingAssertions(run).add(assertion)
   return assertion
 }
 
@@ -21,7 +25,7 @@ export function trackAssertion({ run }: Incarnation, pending: unknown): Promise<
 export function expectRejection({ run }: Incarnation, result: unknown): unknown {
   if (types.isPromise(result))
     result.catch((error) => {
-      run.expectError(error)
+      expectError(run, error)
       noteAssertedValue(run, error)
     })
   return result

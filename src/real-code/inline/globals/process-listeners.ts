@@ -56,7 +56,7 @@ const exitNode: VirtualFunction = (node, [code]: [unknown], callOriginal) => {
   // A dropped timer that is called after its run may be one that forces an exit.
   if (node.run.isOver) throw new Error('The process has ended.')
   if (!node.hasReceivedTermination || code) failIfEndedByError(node)
-  if (!node.hasReceivedTermination && !node.run.isAwaitingExits) return callOriginal()
+  if (!node.hasReceivedTermination && node.run.phase !== 'awaiting-exits') return callOriginal()
   exit(node)
   throw new Error('The process has ended.')
 }

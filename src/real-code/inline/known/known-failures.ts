@@ -5,7 +5,8 @@ import type { FaultLog } from '../../../simulator/simulation/faults/fault-log.ts
 import { noCrash } from '../../../simulator/simulation/properties/property-checker.ts'
 import type { Violation } from '../../../simulator/simulation/properties/violation.ts'
 import { isAssertionError } from '../../shared/swallowed-errors.ts'
-import { type RunState, terminationName } from '../run/run-state.ts'
+import { getFailedAssertions } from '../run/failed-assertions.ts'
+import { definePerRun, type RunState, terminationName } from '../run/run-state.ts'
 import {
   checkSelectors,
   type FaultSelector,
@@ -19,12 +20,15 @@ interface KnownFailure {
   readonly faults: readonly FaultSelector[] | undefined
 }
 
+/** For each `sim.knownFailure` by name, whether it has failed. */
+export const getKnownFailures = definePerRun(() => new Map<string, boolean>())
+
 /** Implements `sim.knownFailure`. */
 export function runKnownFailure(state: RunState, log: FaultLog, known: KnownFailure): void {
   const { name, check, faults } = known
   is.name()(name, 'the first argument of sim.knownFailure')
   if (faults !== undefined) checkSelectors(faults)
-  const { knownFailures, failedAssertions } = state
+  const knownFailures = getKnownFailures(state)
   if (!knownFailures.has(name)) knownFailures.set(name, false)
   if (types.isRegExp(check)) {
     is.ensure(
@@ -43,9 +47,9 @@ export function runKnownFailure(state: RunState, log: FaultLog, known: KnownFail
       'The function given to sim.knownFailure returned a promise. Await its values first.',
     )
   } catch (error) {
-    const isAssertion = failedAssertions.has(error as Error) || isAssertionError(error)
+    const isAssertion = getFailedAssertions(state).has(error as Error) || isAssertionError(error)
     if (!isAssertion || !accept(log, known)) throw error
-    failedAssertions.delete(error as Error)
+    getFailedAssertions(state).delete(error as Error)
     knownFailures.set(name, true)
   }
 }

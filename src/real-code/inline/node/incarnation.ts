@@ -14,6 +14,7 @@ import { WakeUps } from '../../shared/loop/wake-ups.ts'
 import { mayExit, notePossibleExit, noteSwallowedError } from '../../shared/swallowed-errors.ts'
 import { getDescriber, type NodeDescriber } from '../report/node-describer.ts'
 import { findUndiciAdvice } from '../run/early-undici.ts'
+import { isFailedCheck } from '../run/failed-assertions.ts'
 import { getActiveOwner, getCurrentOwner, type Owner, runWithOwner } from '../run/ownership.ts'
 import type { RunState } from '../run/run-state.ts'
 import {
@@ -301,7 +302,7 @@ export class Incarnation implements Owner {
 
   onUncaught(error: unknown, promise?: object): void {
     if (this.hasExited) return
-    const isFatal = this.run.isFailedCheck(error) || error instanceof InternalError
+    const isFatal = isFailedCheck(this.run, error) || error instanceof InternalError
     const listeners = isFatal ? null : this.errorListeners
     if (promise !== undefined && !isFatal) this.describer?.addEffect('has an unhandled rejection')
     try {
@@ -327,8 +328,8 @@ export class Incarnation implements Owner {
     } finally {
       stopCounting()
     }
-    if (!run.isOver && !run.isAwaitingExits) noteSwallowedError(this.name, error)
-    if (run.isWindingDown) return true
+    if (!run.isOver && run.phase !== 'awaiting-exits') noteSwallowedError(this.name, error)
+    if (run.phase !== 'body' && run.phase !== 'returned') return true
     const newTimers = [...this.timers].filter(([key]) => Number(key) > timerCount)
     const isShuttingDown = listeners.hasSetExitCode || wasListening !== listeners.isNodeListening()
     const hasTimer = newTimers.some(([, { name }]) => name !== 'setImmediate')

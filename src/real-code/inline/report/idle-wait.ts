@@ -12,9 +12,6 @@ const describedShare = 1 / 30
 /** By the error of a wait: the time in µs after which the nodes' events need no description. */
 const idleTimes = new WeakMap<object, Micros>()
 
-/** While a report is being made: that time for its run. */
-export const idleWait: { since: Micros } = { since: Infinity }
-
 /** Notes that an error ends a wait from `start` to `end`, in µs, for something that never came. */
 export function markIdleWait(error: Error, start: Micros, end: Micros): Error {
   idleTimes.set(error, start + Math.ceil((end - start) * describedShare))
@@ -22,10 +19,11 @@ export function markIdleWait(error: Error, start: Micros, end: Micros): Error {
 }
 
 /** For the introduction of the timeline, whose counts of repeated steps end there. */
-export function describeIdleWait(): string[] {
-  if (idleWait.since === Infinity) return []
+export function describeIdleWait({ settings }: RunState): string[] {
+  const since = settings.getIdleStart?.() ?? Infinity
+  if (since === Infinity) return []
   return [
-    `After ${formatRoundedTime(idleWait.since)}, the suite only waits, and the timeline may leave out the servers' steps.`,
+    `After ${formatRoundedTime(since)}, the suite only waits, and the timeline may leave out the servers' steps.`,
   ]
 }
 

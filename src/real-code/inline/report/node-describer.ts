@@ -33,7 +33,6 @@ import {
 } from '../stack-frames.ts'
 import { CodeDescriber, type CodeNotes, type OperationItem } from './code-describer.ts'
 import { listCapturedVariables } from './hidden-values.ts'
-import { idleWait } from './idle-wait.ts'
 import { ObjectSnapshot } from './object-snapshot.ts'
 import { type AwaitingNode, listPendingAwaits } from './pending-awaits.ts'
 import { quoteAwait } from './source-quotes.ts'
@@ -136,7 +135,8 @@ export class NodeDescriber implements EventDescriber {
 
   beginEvent(isWakeUp: boolean): void {
     const code = this.code.beginEvent()
-    const isIdle = !this.state.isTest && (this.node?.instance.environment.now ?? 0) > idleWait.since
+    const idleStart = this.node?.run.settings.getIdleStart?.() ?? Infinity
+    const isIdle = !this.state.isTest && (this.node?.instance.environment.now ?? 0) > idleStart
     if (isIdle) this.skipDescriptions()
     this.drafts.push({
       code,

@@ -5,7 +5,6 @@ import type { Random } from '../../../simulator/kernel/random.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { NodeEnvironment } from '../../../simulator/node/node-environment.ts'
 import { outputListeners } from '../../shared/describe/output-listeners.ts'
-import { isAssertionError } from '../../shared/swallowed-errors.ts'
 import type { MessageNamer } from './messages.ts'
 
 /** The name of the node that runs the test body. */
@@ -22,8 +21,37 @@ export interface OutputLine {
 }
 
 /**
+ * The phases of a run, in their order; it may skip some. Once the next run begins, it is `released`,
+ * or `abandoned` if its body or a hook was still waiting. `run-ending.ts` describes the others.
+ */
+type Phase =
+  | 'body'
+  | 'returned'
+  | 'unawaited-work'
+  | 'finish-hooks'
+  | 'finished'
+  | 'awaiting-exits'
+  | 'released'
+  | 'abandoned'
+
+/** What a run records for a report, and how it departs from an ordinary run. */
+export interface RunSettings {
+  /** Whether it keeps what the nodes print. */
+  readonly keepsOutput?: boolean
+  /** The calls of the API that capture a stack trace, for the error with which they may fail. */
+  readonly stackTraces?: 'invariants' | 'all'
+  /** Whether each node's state includes a summary of its value (see `summarizeValue`). */
+  readonly exposesValues?: boolean
+  /** While a hang is shrunk, only a run in which these awaits are pending counts as one. */
+  readonly requiredAwaits?: readonly string[]
+  readonly longerWait?: LongerWait
+  /** Returns the time in µs after which no node's events are described. See `idle-wait.ts`. */
+  readonly getIdleStart?: () => Micros
+}
+
+/**
  * The state that all nodes in one run of a `simulated()` test share, and that survives their
- * crashes.
+ * crashes. A check keeps its own data with `definePerRun`.
  */
 export class RunState {
   /** The first error that a node's code threw and did not catch. */
@@ -33,117 +61,82 @@ export class RunState {
    * it may have caused.
    */
   refusal: UsageError | null = null
-  /** Whether the test body has returned. */
-  isFinished = false
-  /** Whether the run only discovers which nodes the body declares, and so has no network. */
-  isDiscovery = false
+  phase: Phase = 'body'
+  /**
+   * A `discovery` only finds the nodes that the body declares, and so has no network. A `probe` goes
+   * on only to see how a fake handles a signal, and its result does not count.
+   */
+  purpose: 'test' | 'discovery' | 'probe' = 'test'
   /** Returns the option `messageType`, if it applies to messages for this node. */
   getMessageNamer: (recipient: string) => MessageNamer | undefined = () => undefined
-  /** Whether the run has ended. Code that still runs then has no effect on it. */
-  isOver = false
-  /** Whether it ended while work that the body did not await was still running. */
-  hasDroppedWork = false
   /** The Unix time in ms at which `vi.setSystemTime` has stopped all wall clocks. */
   frozenTime: number | undefined
-  /** Whether it goes on only for the work and the hooks that the body has left behind. */
-  isWindingDown = false
-  /** Whether it has passed, and goes on only to see whether an error listener ends its process. */
-  isAwaitingExits = false
-  /** Whether it goes on only to see how a fake handles a signal. Its result does not count. */
-  isProbe = false
-  /** For a conformance suite: the kinds of fault and request that it has had. */
-  tried: readonly string[] = []
-  /** For a conformance suite: lists the faults so far in its own words, for a report. */
-  describeFaults: (() => string[]) | undefined
-  /** Whether it has used `sim.until` or `sim.always`. */
-  hasConditions = false
-  /** For each `sim.knownFailure` by name, whether it has failed. */
-  readonly knownFailures = new Map<string, boolean>()
-  /** The async nodes whose `handle.value` was read, and those whose function returned one. */
-  readonly readValues = new Set<string>()
-  readonly definedValues = new Set<string>()
   /** How often code of a run that is over has woken living code of this one. */
   foreignResumeCount = 0
-  /** The unsettled results of assertions such as `assert.rejects` and `expect.poll`. */
-  readonly assertions = new Set<object>()
-  /** The assertions that have failed, except those whose errors the test expects. */
-  readonly failedAssertions = new Map<Error, FailedAssertion>()
-  /** See `asserted-failures.ts`; `null` unless the run may be the baseline of systematic runs. */
-  assertedIdentifiers: Set<unknown> | null = null
-  /** The sources of the tasks of `handle.run` that have returned. */
-  readonly succeededTasks = new Set<string>()
-  /** The source of the task that threw each `TypeError` or `ReferenceError` that is not expected. */
-  readonly taskErrors = new Map<Error, string>()
   /** The files in which an `assert` is a check of the test. A conformance suite has `null`. */
   testFiles: readonly string[] | null = null
-  /** The flags of the latest call of vitest's `expect`. */
-  latestExpect: { readonly soft?: boolean } | undefined
-  /** The node of each `expect(…)` whose matcher has not been called. */
-  readonly unmatchedExpects = new Map<object, { readonly isAlive: boolean }>()
   /** When each async node last received a message or a packet. */
   readonly receivedAt = new Map<string, Micros>()
   /** Undo the run's changes to the process, such as listeners. */
   readonly cleanups: (() => void)[] = []
   /** Whether the run is repeated to diagnose a failure, and so can afford stack traces. */
   readonly isDiagnostic: boolean
-  /** Whether it captures where each `sim.always` was called. */
-  readonly locatesInvariants: boolean
   /** What the nodes have printed; `null` if this run's output is discarded. */
   readonly output: OutputLine[] | null
   readonly environment: NodeEnvironment
+  readonly settings: RunSettings
   private waitCount = 0
   /** The waits that timed out, by their errors. */
   readonly expiredWaits = new Map<unknown, TimedWait>()
   hasEndedFaults = false
-  longerWait: LongerWait | null = null
   /** `null` if the test's node always uses the real `fetch`. */
   plainFetch: PlainFetchPolicy | null = null
   private readonly byteStreams = new Map<string, Random>()
   private readonly callCounts = new Map<string, number>()
 
-  constructor(environment: NodeEnvironment, stackTraces: StackTraces, keepsOutput: boolean) {
+  constructor(environment: NodeEnvironment, settings: RunSettings, isDescribed = false) {
     this.environment = environment
-    this.isDiagnostic = stackTraces === 'all'
-    this.locatesInvariants = stackTraces !== 'none'
-    this.output = keepsOutput ? [] : null
-    if (keepsOutput && this.isDiagnostic)
+    this.isDiagnostic = isDescribed || settings.stackTraces === 'all'
+    this.settings = settings
+    this.output = settings.keepsOutput ? [] : null
+    if (settings.keepsOutput && this.isDiagnostic)
       outputListeners.set(environment, (node, line) =>
         this.output!.push({ at: environment.now, node, text: stripVTControlCharacters(line) }),
       )
   }
 
+  /** Whether the body, and each `onTestFinished` hook that has begun, has returned. */
+  get isFinished(): boolean {
+    return this.phase !== 'body' && this.phase !== 'finish-hooks' && this.phase !== 'abandoned'
+  }
+
+  /** Whether the run has ended. Code that still runs then has no effect on it. */
+  get isOver(): boolean {
+    return this.phase === 'released' || this.phase === 'abandoned'
+  }
+
+  end(): void {
+    this.phase = this.isFinished ? 'released' : 'abandoned'
+  }
+
   beginWait(name: string): TimedWait {
+    const { longerWait } = this.settings
     const position = ++this.waitCount
-    const extension = this.longerWait?.wait === position ? this.longerWait.by : 0
+    const extension = longerWait?.wait === position ? longerWait.by : 0
     return { name, position, extension }
   }
 
-  /** Whether an error fails the test even if its node has a listener for uncaught errors. */
-  isFailedCheck(error: unknown): boolean {
-    if (typeof error !== 'object' || error === null) return false
-    return (
-      isAssertionError(error) ||
-      ['InvariantError', 'UnfinishedError', 'UsageError'].includes((error as Error).name) ||
-      this.failedAssertions.has(error as Error)
-    )
-  }
-
-  /** Notes that the test expects this error, so a `catch` does not hide it. */
-  expectError(error: unknown): void {
-    this.failedAssertions.delete(error as Error)
-    this.taskErrors.delete(error as Error)
-  }
-
   fail(error: unknown): void {
-    if (!this.isAwaitingExits) this.failByExit(error)
+    if (this.phase !== 'awaiting-exits') this.failByExit(error)
   }
 
   failByExit(error: unknown): void {
-    if (!this.isOver && !this.isProbe) this.failure ??= { error }
+    if (!this.isOver && this.purpose !== 'probe') this.failure ??= { error }
   }
 
   refuse(error: UsageError): UsageError {
-    if (!this.isOver && (this.isProbe || !this.isAwaitingExits)) this.refusal ??= error
+    const counts = this.purpose === 'probe' || this.phase !== 'awaiting-exits'
+    if (!this.isOver && counts) this.refusal ??= error
     return error
   }
 
@@ -161,20 +154,11 @@ export class RunState {
   }
 }
 
-export interface FailedAssertion {
-  readonly node: string
-  /** That of its node when it failed. */
-  readonly eventCount: number
-  /** Whether it is known not to fail the run, as after a retry. */
-  isExcused: boolean
-  /** Whether another check may take its place, unlike that of `expect.fail`. */
-  isReplaceable: boolean
-  /** The source of the task of `handle.run` that has passed its error to the body. */
-  task?: string
+/** Returns the accessor of data that each run has once, and creates at its first use. */
+export function definePerRun<Data>(create: () => Data): (run: RunState) => Data {
+  const dataByRun = new WeakMap<RunState, Data>()
+  return (run) => getOrCreate(dataByRun, run, create)
 }
-
-/** The calls of the API that capture a stack trace, for the error with which they may fail. */
-export type StackTraces = 'none' | 'invariants' | 'all'
 
 /** A call that waits for a condition until a timeout, such as `sim.until`. */
 interface TimedWait {
@@ -194,7 +178,7 @@ export interface PlainFetchPolicy {
 }
 
 /** Prolongs one wait of a failing test, to see whether it only gave up too early. */
-export interface LongerWait {
+interface LongerWait {
   /** The wait for the whole body, `sim.endFaults`, or the position of a `TimedWait`. */
   readonly wait: 'body' | 'endFaults' | number
   readonly by: Micros

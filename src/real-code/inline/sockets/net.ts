@@ -40,7 +40,7 @@ const lookupLatency = ms(1)
 type LookupCallback = (error: Error | null, ...results: unknown[]) => void
 
 function lookUp(node: Incarnation, hostname: string, options: unknown, done: LookupCallback): void {
-  if (node.run.isDiscovery) return
+  if (node.run.purpose === 'discovery') return
   const resolved = resolveHostname(node.instance, hostname)
   if (resolved === null) noteUnknownHost(node.instance, hostname)
   const address = resolved && selectFamily(hostname, resolved, options)
@@ -59,7 +59,7 @@ function lookUp(node: Incarnation, hostname: string, options: unknown, done: Loo
 
 /** No name has a TXT record, in which gRPC looks for the configuration of a service. */
 function resolveTxt(node: Incarnation, hostname: string, fail: (error: Error) => void): void {
-  if (node.run.isDiscovery) return
+  if (node.run.purpose === 'discovery') return
   node.scheduleWork(
     { name: 'dns.resolve', subject: String(hostname) },
     'socket',
@@ -128,7 +128,7 @@ const connect: VirtualFunction = (node, args: unknown[], _, socket: Socket) => {
   const target = findNodeByAddress(instance, address ?? '')
   const isToOtherNode = target !== undefined && target !== node.name
   realClientCheck?.addDial(socket, options, isToOtherNode, sharesLocalhost(instance))
-  if (run.isDiscovery) return socket
+  if (run.purpose === 'discovery') return socket
   if (options.lookup && net.isIP(hostname) === 0) options.lookup(hostname, {}, dial)
   else if (address !== null) dial(null, address)
   else {

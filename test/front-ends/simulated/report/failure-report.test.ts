@@ -109,7 +109,7 @@ it("keeps a program's output whole, without its colour codes", { tags: 'slow' },
   const simulation = new Simulation(scenario({ title: 'Logs', nodes: { api }, until: ms(1) }), {
     seed: 1,
   })
-  const { output } = new RunState(simulation.hosts[0]!.environment, 'all', true)
+  const { output } = new RunState(simulation.hosts[0]!.environment, { keepsOutput: true }, true)
   simulation.run()
   expect(output).toEqual(
     ['x'.repeat(300), 'the café'].map((text) => ({ at: 0, node: 'api', text })),

@@ -2,6 +2,7 @@ import type { Sim } from '../../../../real-code/inline/sim-interface.ts'
 import { sortBy } from '../../../../simulator/data/collections.ts'
 import { emitDiagnostic } from '../../../../simulator/kernel/diagnostics.ts'
 import type { Micros } from '../../../../simulator/kernel/time.ts'
+import { getSuiteNotes } from '../../checks/test-observations.ts'
 import { Client, type Wait } from './client.ts'
 import { Cluster } from './cluster.ts'
 import { describeCourse } from './finding-text.ts'
@@ -51,7 +52,7 @@ export class StoreRun {
     this.interruptions = new Interruptions(this.client, this.cluster, this.updates, settings)
     this.operator = new Operator(this.client, this.cluster, settings)
     this.sweeps = new KeySweeps(this.client, this.cluster, this.updates, settings)
-    this.client.node.run.describeFaults = () =>
+    getSuiteNotes(this.client.node.run).describeFaults = () =>
       describeCourse(this.cluster.listFaults(), this.client.members.changes)
     this.cluster.control.onSend((...send) => this.client.traffic.add(...send))
   }
@@ -89,7 +90,8 @@ export class StoreRun {
     await checks.requireAgreedMembers()
     // Those two checks have made further requests.
     await checks.requireSettledRequests()
-    client.node.run.tried = listTried({ client, cluster, checks, interruptions, settings })
+    const tried = listTried({ client, cluster, checks, interruptions, settings })
+    getSuiteNotes(client.node.run).tried = tried
     if (checks.hasSkippedServers) this.note(runNotes.skippedServers)
     if (checks.startUpTime > 0)
       this.note(

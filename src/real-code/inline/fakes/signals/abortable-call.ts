@@ -62,7 +62,7 @@ export class AbortableCall {
   /** Call it before the request is sent. If it returns a rejection, send none. */
   start(): Promise<never> | undefined {
     const requested = this.fake.context.discoveries.requestedProbes.get(this.key)
-    if (requested && !this.fake.context.run.isDiscovery)
+    if (requested && this.fake.context.run.purpose !== 'discovery')
       this.findOrProbe(this.nameProbe('first call', requested), () => this.repeat(requested))
     const rejection = this.signal.aborted ? this.chooseRejection() : undefined
     return rejection && Promise.reject(rejection.error)
@@ -127,8 +127,8 @@ export class AbortableCall {
     const { fake, use, signal } = this
     const { run } = fake.context
     // A method that is being probed may have passed its signal on to another fake.
-    const isInProbe = run.isProbe && use.caller.isDurable
-    if (isInProbe || run.isDiscovery || run.isOver || !this.canReadSignal())
+    const isInProbe = run.purpose === 'probe' && use.caller.isDurable
+    if (isInProbe || run.purpose === 'discovery' || run.isOver || !this.canReadSignal())
       return { error: signal.reason, isForMethod: false }
     if (this.hasGranted() && this.execution?.signalUse.isUsed) return undefined
     if (this.phase === 'method' && this.isLeftToMethod()) return undefined
@@ -180,7 +180,7 @@ export class AbortableCall {
     const { run, discoveries } = this.fake.context
     const name = this.nameProbe('first call')
     const reaction = discoveries.abortReactions.get(name)
-    if (reaction === undefined && !run.isProbe) {
+    if (reaction === undefined && run.purpose !== 'probe') {
       discoveries.requestedProbes.set(this.key, AbortSignal.abort(this.signal.reason))
       run.refuse(discoveries.requestRestart(name))
     }
@@ -204,11 +204,11 @@ export class AbortableCall {
   ): AbortReaction | undefined {
     const { pool, context } = this.fake
     const { run, discoveries } = context
-    if (run.isProbe) return undefined
+    if (run.purpose === 'probe') return undefined
     const known = discoveries.abortReactions.get(name)
     if (known !== undefined) return known
     const start = () => startProbe(name, discoveries, pool.server!, findReaction)
-    run.isProbe = true
+    run.purpose = 'probe'
     // The test's body starts before the fake's node.
     if (pool.server === undefined) this.use.caller.wake(start)
     else start()
