@@ -12,6 +12,7 @@ import {
   getCheckedLists,
   grownList,
 } from '../../real-code/inline/checks/checked-lists.ts'
+import { getRunChecks } from '../../real-code/inline/checks/run-checks.ts'
 import { recordTimerOrigins } from '../../real-code/inline/checks/timer-origins.ts'
 import { recordDrawingPackages } from '../../real-code/inline/globals/random-pools.ts'
 import { detectSavedReferences } from '../../real-code/inline/globals/saved-references.ts'
@@ -52,7 +53,7 @@ import {
 import { noteUnusedStep } from '../testing/step-debugging.ts'
 import type { AssertionCoverage } from './checks/assertion-coverage.ts'
 import { isSameRun, requireSameRun } from './checks/determinism-check.ts'
-import { readChecks, skippedCleanupNote, TestDiagnostics } from './diagnostics/test-diagnostics.ts'
+import { skippedCleanupNote, TestDiagnostics } from './diagnostics/test-diagnostics.ts'
 import { describeIdleInputs, listProblemsOfPass } from './diagnostics/vacuous-pass.ts'
 import type { OuterProperty } from './generated/outer-property.ts'
 import type { InlineScenario } from './inline-scenario.ts'
@@ -340,7 +341,7 @@ export class InlineCampaign {
         inline.withRunSettings({ keepsOutput }, execute),
       )
       if (keepsOutput) this.firstOutput = testRun.state.output
-      return { run, checks: readChecks(testRun) }
+      return { run, checks: getRunChecks(testRun.state) }
     }
     const { run, checks } = this.jobs?.takeRun(runOptions, executeHere) ?? executeHere()
     this.runCount++

@@ -12,7 +12,6 @@ import {
   runsToEndTime,
 } from '../../real-code/inline/body/fault-ending.ts'
 import { addOperations, checkOperations } from '../../real-code/inline/body/operations.ts'
-import { runsWithDroppedWork } from '../../real-code/inline/body/run-ending.ts'
 import { type NodeDeclaration, TestRun } from '../../real-code/inline/body/test-run.ts'
 import { trackContinuations } from '../../real-code/inline/checks/continuations.ts'
 import {
@@ -20,6 +19,7 @@ import {
   listUnloadedModules,
 } from '../../real-code/inline/checks/fake-usage.ts'
 import type { FirstRuns } from '../../real-code/inline/checks/first-runs.ts'
+import { getRunChecks } from '../../real-code/inline/checks/run-checks.ts'
 import { warnOfDoneCallback } from '../../real-code/inline/checks/run-warnings.ts'
 import type { FakeDiscoveries } from '../../real-code/inline/fakes/fake-discoveries.ts'
 import { excludeFromFakes } from '../../real-code/inline/fakes/held-objects.ts'
@@ -405,7 +405,8 @@ export class InlineScenario {
     this.runs.set(environment, run)
     this.latestRun = run
     const replay = () => runSimulation(this.scenario, { plan: control.plan })
-    const repeat = state.purpose === 'discovery' ? variant.discover : replay
+    const isDiscovery = state.purpose === 'discovery'
+    const repeat = isDiscovery ? variant.discover : replay
     if (this.test.deepHash !== false)
       this.test.discoveries.latestRun = { log: run.fakes.log, repeat }
     if (this.isObserving) this.runToObserve = run
@@ -435,9 +436,8 @@ export class InlineScenario {
     if (discovered !== null && state.failure === null)
       checkDeclarations(run, discovered, environment.nodes)
     // The plan of a guided run, which exposes values, does not have its faults.
-    const isFirst =
-      state.purpose === 'discovery' || !(this.hasBegunFullRun || settings.exposesValues)
-    if (this.isObserving && isFirst) this.addFirstRun(run, repeat)
+    if (this.isObserving && (isDiscovery || !(this.hasBegunFullRun || settings.exposesValues)))
+      this.addFirstRun(run, repeat)
     return run
   }
 
@@ -510,9 +510,9 @@ export class InlineScenario {
         ended: ({ at }) => {
           const run = this.runs.get((view as unknown as InstanceHolder).instance.environment)!
           if (!run.state.isFinished) return checkHang(run, at, this.settings.requiredAwaits)
-          if (run.hasPendingWaits) runsWithDroppedWork.add(run.state)
+          const checks = getRunChecks(run.state)
           // A suite does not wait for the requests that a fault has left unanswered.
-          if (this.test.hooks) runsWithDroppedWork.delete(run.state)
+          checks.hasDroppedWork = !this.test.hooks && (checks.hasDroppedWork || run.hasPendingWaits)
           return null
         },
       }),

@@ -84,10 +84,7 @@ export function formatFrame(frame: string | undefined): string | null {
 
 /** Creates an error whose stack trace is that of the call that it rejects, if one was captured. */
 export function createRejection(name: string, text: string, origin: CapturedStack | null): Error {
-  const { stackTraceLimit } = Error
-  Error.stackTraceLimit = 0
-  const error = Object.assign(new Error(text), { name })
-  Error.stackTraceLimit = stackTraceLimit
+  const error = withoutStacks(() => Object.assign(new Error(text), { name }))
   // Formatted on demand: that is slow, and most of these errors are caught and never read.
   let stack: string | undefined
   return Object.defineProperty(error, 'stack', {

@@ -1,7 +1,4 @@
-import { runsWithDroppedWork } from '../../../real-code/inline/body/run-ending.ts'
-import type { TestRun } from '../../../real-code/inline/body/test-run.ts'
-import { runsWithConditions } from '../../../real-code/inline/checks/conditions.ts'
-import { getKnownFailures } from '../../../real-code/inline/known/known-failures.ts'
+import type { RunChecks } from '../../../real-code/inline/checks/run-checks.ts'
 import type { Batch } from '../../../search/campaign/batch.ts'
 import { listSkippedDistributions } from '../../../search/campaign/batch-diagnostics.ts'
 import { decide } from '../../../search/campaign/verdict.ts'
@@ -27,20 +24,6 @@ const idleCommands: Diagnostic = {
   subject: 'commands',
   message:
     "no generated command ever ran. Pass the commands to fc.asyncModelRun, and make sure that some command's check accepts the initial model.",
-}
-
-/** What a run has checked. Unlike its whole state, this can be sent to another process. */
-export interface RunChecks extends Pick<TestRun, 'readValues' | 'definedValues'> {
-  readonly hasConditions: boolean
-  readonly hasDroppedWork: boolean
-  readonly knownFailures: ReadonlyMap<string, boolean>
-}
-
-export function readChecks({ state, readValues, definedValues }: TestRun): RunChecks {
-  const hasConditions = runsWithConditions.has(state)
-  const hasDroppedWork = runsWithDroppedWork.has(state)
-  const knownFailures = getKnownFailures(state)
-  return { hasConditions, hasDroppedWork, readValues, definedValues, knownFailures }
 }
 
 interface TestScope {

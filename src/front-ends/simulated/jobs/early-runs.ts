@@ -2,6 +2,7 @@
 // no mark on its test: what it covers and observes is returned as data, and counts only when the
 // campaign adopts the run.
 
+import { getRunChecks } from '../../../real-code/inline/checks/run-checks.ts'
 import { createRunOptions, type PlannedRun } from '../../../search/runs/run-sequence.ts'
 import { DiagnosticSet, emitDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import { captureHandlerRuns, recordHandlerRuns } from '../../../simulator/node/own-handlers.ts'
@@ -15,7 +16,6 @@ import {
 import type { AssertionCoverage } from '../checks/assertion-coverage.ts'
 import type { RunIdentity } from '../checks/determinism-check.ts'
 import { observeRun } from '../checks/test-observations.ts'
-import { readChecks } from '../diagnostics/test-diagnostics.ts'
 import type { InlineScenario } from '../inline-scenario.ts'
 import { discardSoftFailures } from '../vitest/vitest-state.ts'
 import type { PassingRun, RunOutcome } from './run-outcome.ts'
@@ -90,7 +90,7 @@ export class EarlyRuns {
     const passing = {
       // Nothing reads these parts of a systematic run that passes.
       run: isSystematic ? { ...run, states: {}, history: [] } : run,
-      checks: readChecks(testRun),
+      checks: getRunChecks(testRun.state),
       diagnostics: emitted.list(),
       observations: observeRun(testRun),
       reached,

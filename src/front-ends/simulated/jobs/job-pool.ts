@@ -6,6 +6,7 @@
 // and executes any other run itself. So a wrong forecast or a lost job costs only time.
 
 import { setTimeout } from 'node:timers'
+import type { RunChecks } from '../../../real-code/inline/checks/run-checks.ts'
 import type { RunExecutor } from '../../../search/campaign/campaign.ts'
 import type { PlannedRun } from '../../../search/runs/run-sequence.ts'
 import { sumBy } from '../../../simulator/data/collections.ts'
@@ -13,7 +14,6 @@ import { equal } from '../../../simulator/data/equal.ts'
 import { getErrorMessage } from '../../../simulator/kernel/errors.ts'
 import type { Run } from '../../../simulator/simulation/simulation.ts'
 import { requireSameRunInJob } from '../checks/determinism-check.ts'
-import type { RunChecks } from '../diagnostics/test-diagnostics.ts'
 import { readRealTimeMs } from '../running-test.ts'
 import type { CampaignForecast } from '../scheduling/campaign-forecast.ts'
 import type { PausingSequence } from '../scheduling/time-slices.ts'

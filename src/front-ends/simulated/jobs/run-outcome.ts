@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { deserialize, serialize } from 'node:v8'
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib'
+import type { RunChecks } from '../../../real-code/inline/checks/run-checks.ts'
 import { mapValues } from '../../../simulator/data/collections.ts'
 import type { Diagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import { Series } from '../../../simulator/metrics/series.ts'
@@ -10,7 +11,6 @@ import type { Run } from '../../../simulator/simulation/simulation.ts'
 import type { ReachedChecks } from '../checks/assertion-coverage.ts'
 import type { RunIdentity } from '../checks/determinism-check.ts'
 import type { RunObservations } from '../checks/test-observations.ts'
-import type { RunChecks } from '../diagnostics/test-diagnostics.ts'
 
 /** A passing run, with all that it adds to the coverage and the diagnostics of its test. */
 export interface PassingRun {

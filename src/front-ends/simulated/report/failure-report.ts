@@ -14,7 +14,7 @@ import type { CredentialFilter } from '../../../platform/credentials/credential-
 import { copyError, isError } from '../../../platform/credentials/data-texts.ts'
 import { formatExplanationHints } from '../../../platform/runner/reports/budgeted-explanation.ts'
 import type { TestRun } from '../../../real-code/inline/body/test-run.ts'
-import { getKnownFailures } from '../../../real-code/inline/known/known-failures.ts'
+import { getRunChecks } from '../../../real-code/inline/checks/run-checks.ts'
 import { readVariables } from '../../../real-code/inline/report/closure-state.ts'
 import { copyFields } from '../../../real-code/inline/report/field-copies.ts'
 import { describeIdleWait, getIdleTime } from '../../../real-code/inline/report/idle-wait.ts'
@@ -109,21 +109,10 @@ export function beginReport(
   const announced = withDiagnosticRuns(inline, run, { keepsOutput: true }, () =>
     announce(inline, files, { ...found, run, shouldSave }, overrun),
   )
-  // Known only once the plan is shrunk, but before the runs that describe it.
-  let idleStart = Infinity
-  const settings = { requiredAwaits: announced.requiredAwaits, getIdleStart: () => idleStart }
   return () =>
-    withDiagnosticRuns(inline, run, settings, () => {
-      const scenario = restrictToProperty(inline.scenario, run.violations[0]!.property)
-      const explanation = shrink(inline, scenario, announced, (plan) => {
-        if (announced.skipsIdleWait)
-          idleStart = getIdleTime(inline.captureRun(() => simulate(scenario, { plan }))[1].state)
-        return describeAfterRun(inline, scenario, plan)
-      })
-      return inline.withRunSettings({ exposesValues: true, keepsOutput: true }, () =>
-        createError(inline, files, { ...announced, scenario, explanation }, found.run.hash),
-      )
-    })
+    withDiagnosticRuns(inline, run, { requiredAwaits: announced.requiredAwaits }, () =>
+      shrinkAndReport(inline, files, announced, found.run.hash),
+    )
 }
 
 /** Within `body`, runs have `settings` and capture stack traces. */
@@ -191,18 +180,32 @@ function learnFromRun(
   filter.learn([fields, state.output, state.failure?.error])
 }
 
-function shrink(
+function shrinkAndReport(
   inline: InlineScenario,
-  scenario: Scenario,
-  { run, publisher, options: { budget }, keepsPlan, needsCallStacks }: AnnouncedFailure,
-  annotatePlan: (plan: Plan) => Plan,
-): Explanation {
-  const violation = run.violations[0]!
-  return inline.withRunSettings({ stackTraces: needsCallStacks ? 'all' : 'invariants' }, () => {
-    if (supportsSteps(scenario, violation)) inline.timerModels.learn(scenario, run.plan)
-    const options = { budget, isShrunk: keepsPlan, annotatePlan }
-    return publisher.shrink(scenario, run.plan, violation.property, options)
+  files: FailureFiles,
+  failure: AnnouncedFailure,
+  hash: string,
+): Error {
+  const { plan, violations } = failure.run
+  const { property } = violations[0]!
+  const scenario = restrictToProperty(inline.scenario, property)
+  // Known once the plan is shrunk, which is before the runs that describe it.
+  let idleStart = Infinity
+  const getIdleStart = () => idleStart
+  const annotatePlan = (shrunk: Plan) => {
+    const repeat = () => simulate(scenario, { plan: shrunk })
+    if (failure.skipsIdleWait) idleStart = getIdleTime(inline.captureRun(repeat)[1].state)
+    return describeAfterRun(inline, scenario, shrunk)
+  }
+  const stackTraces = failure.needsCallStacks ? 'all' : 'invariants'
+  const explanation = inline.withRunSettings({ stackTraces, getIdleStart }, () => {
+    if (supportsSteps(scenario, violations[0])) inline.timerModels.learn(scenario, plan)
+    const options = { budget: failure.options.budget, isShrunk: failure.keepsPlan, annotatePlan }
+    return failure.publisher.shrink(scenario, plan, property, options)
   })
+  return inline.withRunSettings({ exposesValues: true, keepsOutput: true, getIdleStart }, () =>
+    createError(inline, files, { ...failure, scenario, explanation }, hash),
+  )
 }
 
 function createError(
@@ -246,20 +249,12 @@ function createError(
   }
   const thrown = property === noCrash.name ? state.failure : null
   const { violation } = explanation
-  const error =
-    thrown === null
-      ? Object.assign(
-          new Error(property === terminationName ? violation.message.split('\n')[0] : ''),
-          {
-            stack: violation.stack ?? '',
-          },
-        )
-      : toError(thrown.error)
+  const opening = property === terminationName ? violation.message.split('\n')[0] : ''
+  const error = thrown
+    ? toError(thrown.error)
+    : Object.assign(new Error(opening), { stack: violation.stack ?? '' })
   // An error's own message comes first, for the test runner, so the summary does not repeat it.
-  const overview = {
-    ...summaryData,
-    ...(error.message !== '' && { message: '' }),
-  }
+  const overview = { ...summaryData, ...(error.message !== '' && { message: '' }) }
   const evidence = thrown === null ? explanation.evidence : []
   const [summary, ...details] = listSections({ ...explanation, overview, evidence }, full)
   const frames =
@@ -268,7 +263,7 @@ function createError(
       : listUserAndPackageFrames(error).slice(0, printedFramesMax)
   const { failingTrials } = failure
   const faultList =
-    (failingTrials !== undefined || getKnownFailures(state).size > 0) &&
+    (failingTrials !== undefined || getRunChecks(state).knownFailures.size > 0) &&
     describeFailingFaults(failingTrials ?? [], control.faultLog.entries)
   // A failure that is shrunk once more keeps its first original.
   const record = { ...createRecordFromExplanation(explanation, files.source), ...files.source }

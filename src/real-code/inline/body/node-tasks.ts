@@ -45,7 +45,7 @@ export function runOnNode(
     const createCrashError = () =>
       createRejection('CrashError', `${name} crashed during run()`, origin)
     const onResult = (result: unknown) => {
-      getSucceededTasks(run).add(source)
+      getSucceededTasks(run).set(source, null)
       excuseEarlierAttempts()
       resolve(result)
     }

@@ -3,6 +3,7 @@
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { DriverControl } from '../../../simulator/simulation/loop/driver-control.ts'
 import { findExitDeadline, mayExit } from '../../shared/swallowed-errors.ts'
+import { getRunChecks } from '../checks/run-checks.ts'
 import { getPendingAssertions } from '../globals/assertions.ts'
 import { type Incarnation, wakeUpTimer } from '../node/incarnation.ts'
 import type { Watchers } from '../node/watchers.ts'
@@ -17,9 +18,6 @@ const assertingEventsMax = 2_000
 
 /** Limits the cost of waiting for an exit while nodes are busy. */
 const exitEventsMax = 20_000
-
-/** The runs that have ended while work that their body did not await was still running. */
-export const runsWithDroppedWork = new WeakSet<object>()
 
 /** Waits, as vitest does, for the asynchronous assertions that the test has not awaited. */
 export function waitForAssertions(
@@ -56,7 +54,7 @@ export function finishUnawaitedWork(
   const isWaiting = (sources: number) => test.continuations!.size > 0 && sources > 0
   const hasWork = () => isWaiting(test.refCount + test.calls.size + test.intervalCount)
   watchers.rejectPendingWaits(test)
-  test.run.phase = 'unawaited-work'
+  test.run.enterPhase('unawaited-work')
   if (test.continuations!.size === 0) onFinished()
   else {
     let hasDeadline = false
@@ -73,7 +71,7 @@ export function finishUnawaitedWork(
       }
       const isCutShort = isWaiting(test.refCount + test.calls.size)
       const awaitsMessage = test.messageHandler !== null && isWaiting(test.unansweredCount)
-      if (isCutShort || awaitsMessage) runsWithDroppedWork.add(test.run)
+      getRunChecks(test.run).hasDroppedWork = isCutShort || awaitsMessage
       if (!isCutShort && watchers.rejectPendingWaits(test)) test.wake(onFinished)
       else onFinished()
       return true
@@ -97,7 +95,7 @@ export function completeRun(
     return
   }
   let eventCount = 0
-  run.phase = 'awaiting-exits'
+  run.enterPhase('awaiting-exits')
   control.stopFaults()
   control.continueForErrors((instance) => run.failure !== null || mayExit(instance))
   control.setTimer(deadline, () => control.complete())

@@ -23,6 +23,7 @@ import { getNodeLocations } from '../../../simulator/simulation/scenario/plan.ts
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
 import { markAssertedFailures, trackAssertedValues } from '../checks/asserted-failures.ts'
 import { failIfHidden } from '../checks/hidden-failures.ts'
+import { getRunChecks } from '../checks/run-checks.ts'
 import {
   warnOfGenerator,
   warnOfIgnoredResult,
@@ -66,9 +67,6 @@ export class TestRun {
   readonly fakes: FakeNodes
   readonly injectedFaults: Fault[] = []
   readonly allIncarnations: Incarnation[] = []
-  /** The async nodes whose `handle.value` was read, and those whose function returned one. */
-  readonly readValues = new Set<string>()
-  readonly definedValues = new Set<string>()
   /** The commands of `fc.commands` among its operations. */
   commands: readonly CommandWrapper[] = []
   readonly control: DriverControl
@@ -117,7 +115,7 @@ export class TestRun {
       return this.state.failure !== null
     }
     const end = () => {
-      this.state.phase = 'finished'
+      this.state.enterPhase('finished')
       this.fakes.finish()
       markAssertedFailures(this.state, this.control.calls)
       if (checkHiddenFailures() || this.assertions?.check() === false) return
@@ -130,7 +128,7 @@ export class TestRun {
       completeRun(this.control, this.watchers, test, this.scenario!.until)
     }
     const onSettled = () => {
-      this.state.phase = 'returned'
+      this.state.enterPhase('returned')
       if (runsToEndTime) runFinishHooks(test, end)
       else
         test.wake(() =>
@@ -185,7 +183,7 @@ export class TestRun {
     node.describer?.state.variables.watch('start', start)
     const setResult = (value: unknown) => {
       node.result = { value }
-      if (value !== undefined) this.definedValues.add(node.name)
+      if (value !== undefined) getRunChecks(this.state).definedValues.add(node.name)
     }
     runAsOwner(node, () => {
       const result = start(createSimNode(node))
@@ -277,7 +275,7 @@ export class TestRun {
     }
     const readAsyncValue = () => {
       // A node that is down has no value, whatever its function returns.
-      if (instance?.up !== false) this.readValues.add(name)
+      if (instance?.up !== false) getRunChecks(this.state).readValues.add(name)
       this.waits.noteRead(name)
       return getValue()
     }

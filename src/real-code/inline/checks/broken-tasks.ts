@@ -10,8 +10,8 @@ import { definePerRun, type RunState } from '../run/run-state.ts'
 /** For each task, the text of its error, or `null` if it has succeeded at least once. */
 export type TaskOutcomes = ReadonlyMap<string, string | null>
 
-/** The sources of the tasks that have returned. */
-export const getSucceededTasks = definePerRun(() => new Set<string>())
+/** The tasks that have returned, each with the outcome `null`. */
+export const getSucceededTasks = definePerRun(() => new Map<string, null>())
 
 /** The source of the task that threw each `TypeError` or `ReferenceError` that is not expected. */
 export const getTaskErrors = definePerRun(() => new Map<Error, string>())
@@ -22,9 +22,7 @@ export function noteTaskError(run: RunState, task: string, error: unknown): void
 }
 
 export function listTaskOutcomes(run: RunState): TaskOutcomes {
-  const outcomes = new Map<string, string | null>(
-    [...getSucceededTasks(run)].map((it) => [it, null]),
-  )
+  const outcomes = new Map<string, string | null>(getSucceededTasks(run))
   for (const [error, task] of getTaskErrors(run)) {
     if (outcomes.has(task)) continue
     // `fetch` reports a network error as a `TypeError` with a cause.

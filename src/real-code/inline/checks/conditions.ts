@@ -12,12 +12,10 @@ import type { RunState } from '../run/run-state.ts'
 import { type CapturedStack, createRejection } from '../stack-frames.ts'
 import { copyValue } from '../values.ts'
 import { observePromises } from './continuations.ts'
+import { getRunChecks } from './run-checks.ts'
 
 const itemTests = ['every', 'some', 'filter', 'find']
 const itemTestDepthMax = 6
-
-/** The runs that have used `sim.until` or `sim.always`. */
-export const runsWithConditions = new WeakSet<RunState>()
 
 let isEvaluating = false
 
@@ -30,7 +28,7 @@ export function guardCondition(
   condition: () => unknown,
   method: 'sim.until' | 'sim.always',
 ): () => unknown {
-  runsWithConditions.add(state)
+  getRunChecks(state).hasConditions = true
   const refuse = (mistake: string) =>
     state.refuse(new UsageError(`The function given to ${method} ${mistake}.`))
   if (types.isGeneratorFunction(condition)) throw refuse('is a generator. Remove the *')

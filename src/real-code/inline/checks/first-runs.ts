@@ -35,12 +35,8 @@ export class FirstRuns {
   /** @param test The test node of a run that has just begun. `repeat` returns that of a new one. */
   add(test: Incarnation, repeat: () => Incarnation): void {
     // A swarm may have any number of variants to discover.
-    if (
-      test.run.purpose === 'discovery' &&
-      this.runs.length > 0 &&
-      readOutcome(test).failure === null
-    )
-      return
+    const isLaterVariant = test.run.purpose === 'discovery' && this.runs.length > 0
+    if (isLaterVariant && readOutcome(test).failure === null) return
     const run: FirstRun = { test, repeat, region: getActiveRegion() }
     this.runs.push(run)
     test.run.cleanups.push(() => Object.assign(run, { outcome: readOutcome(test) }))

@@ -5,8 +5,9 @@ import type { FaultLog } from '../../../simulator/simulation/faults/fault-log.ts
 import { noCrash } from '../../../simulator/simulation/properties/property-checker.ts'
 import type { Violation } from '../../../simulator/simulation/properties/violation.ts'
 import { isAssertionError } from '../../shared/swallowed-errors.ts'
+import { getRunChecks } from '../checks/run-checks.ts'
 import { getFailedAssertions } from '../run/failed-assertions.ts'
-import { definePerRun, type RunState, terminationName } from '../run/run-state.ts'
+import { type RunState, terminationName } from '../run/run-state.ts'
 import {
   checkSelectors,
   type FaultSelector,
@@ -20,15 +21,12 @@ interface KnownFailure {
   readonly faults: readonly FaultSelector[] | undefined
 }
 
-/** For each `sim.knownFailure` by name, whether it has failed. */
-export const getKnownFailures = definePerRun(() => new Map<string, boolean>())
-
 /** Implements `sim.knownFailure`. */
 export function runKnownFailure(state: RunState, log: FaultLog, known: KnownFailure): void {
   const { name, check, faults } = known
   is.name()(name, 'the first argument of sim.knownFailure')
   if (faults !== undefined) checkSelectors(faults)
-  const knownFailures = getKnownFailures(state)
+  const { knownFailures } = getRunChecks(state)
   if (!knownFailures.has(name)) knownFailures.set(name, false)
   if (types.isRegExp(check)) {
     is.ensure(

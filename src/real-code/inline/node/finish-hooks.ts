@@ -19,7 +19,7 @@ export function runFinishHooks(
     onFinished()
     return
   }
-  test.run.phase = 'finish-hooks'
+  test.run.enterPhase('finish-hooks')
   test.run.cleanups.push(() => finishHookScope.disable())
   // vitest sets a real timer for the hook's timeout.
   const run = async () => await finishHookScope.run(true, ignoreLeaks, hook)

@@ -115,6 +115,11 @@ export class RunState {
     return this.phase === 'released' || this.phase === 'abandoned'
   }
 
+  /** A simulation may still handle events of a run that is over, which must not revive it. */
+  enterPhase(phase: Phase): void {
+    if (!this.isOver) this.phase = phase
+  }
+
   end(): void {
     this.phase = this.isFinished ? 'released' : 'abandoned'
   }
