@@ -58,7 +58,7 @@ test.for(Object.entries(usesForPrograms))('%s works in a program', async ([, use
   const folder = writeProject({
     'package.json': '{}',
     'work.cjs': `const state = { count: 0 }; module.exports = async (db) => db.put([await (${use})])`,
-    'main.cjs': "require('../run/work.cjs')(require('db'))",
+    'main.cjs': "require('./work.cjs')(require('db'))",
   })
   const work = createRequire(import.meta.url)(join(folder, 'work.cjs'))
   const withServer =
