@@ -12,6 +12,7 @@ import {
   getCheckedLists,
   grownList,
 } from '../../real-code/inline/checks/checked-lists.ts'
+import { getRunChecks } from '../../real-code/inline/checks/run-checks.ts'
 import { recordTimerOrigins } from '../../real-code/inline/checks/timer-origins.ts'
 import { recordDrawingPackages } from '../../real-code/inline/globals/random-pools.ts'
 import { detectSavedReferences } from '../../real-code/inline/globals/saved-references.ts'
@@ -52,10 +53,9 @@ import {
 import { noteUnusedStep } from '../testing/step-debugging.ts'
 import type { AssertionCoverage } from './checks/assertion-coverage.ts'
 import { isSameRun, requireSameRun } from './checks/determinism-check.ts'
-import { skippedCleanupNote, TestDiagnostics } from './checks/test-diagnostics.ts'
-import { describeIdleInputs, listProblemsOfPass } from './checks/vacuous-pass.ts'
+import { skippedCleanupNote, TestDiagnostics } from './diagnostics/test-diagnostics.ts'
+import { describeIdleInputs, listProblemsOfPass } from './diagnostics/vacuous-pass.ts'
 import type { OuterProperty } from './generated/outer-property.ts'
-import { describeLostOperation } from './generated/saved-operations.ts'
 import type { InlineScenario } from './inline-scenario.ts'
 import { EarlyRuns } from './jobs/early-runs.ts'
 import { JobPool } from './jobs/job-pool.ts'
@@ -67,10 +67,12 @@ import { TestProgress } from './report/test-progress.ts'
 import type { FailureFiles } from './saved/failure-files.ts'
 import { formatSeedLiteral } from './saved/replay-advice.ts'
 import { runReplayStage } from './saved/replay-stage.ts'
+import { describeLostOperation } from './saved/saved-operations.ts'
 import { CampaignForecast } from './scheduling/campaign-forecast.ts'
 import { CampaignLimits } from './scheduling/campaign-limits.ts'
 import type { PausingSequence } from './scheduling/time-slices.ts'
 import type { SimulatedOptions } from './simulated-options.ts'
+import { mayHaveLoadedUserModules } from './vitest/vitest-state.ts'
 
 /** An array with the `Run` of each seed, as in `result[0].hash`, and the counts of the whole test. */
 export interface SimulatedResult extends ReadonlyArray<Run> {
@@ -92,6 +94,9 @@ export interface SimulatedResult extends ReadonlyArray<Run> {
 
 /** After this many runs, faults have usually left in modules whatever state they can. */
 const earlyRecheck = 32
+
+/** If the wrappers are installed first, no module can have saved an original. */
+const isLoadedLate = mayHaveLoadedUserModules()
 
 type RunOptions = Parameters<RunExecutor>[0]
 
@@ -330,13 +335,13 @@ export class InlineCampaign {
 
   private executeObserved(runOptions: RunOptions, keepsOutput: boolean): Run {
     const { inline } = this
+    const execute = () => this.execute({ ...runOptions, record: this.firstRun === undefined })
     const executeHere = () => {
-      inline.keepsOutput = keepsOutput
-      const run = this.execute({ ...runOptions, record: this.firstRun === undefined })
-      inline.keepsOutput = false
-      const { state } = inline.latestRun
-      if (keepsOutput) this.firstOutput = state.output
-      return { run, checks: state }
+      const [run, testRun] = inline.captureRun(() =>
+        inline.withRunSettings({ keepsOutput }, execute),
+      )
+      if (keepsOutput) this.firstOutput = testRun.state.output
+      return { run, checks: getRunChecks(testRun.state) }
     }
     const { run, checks } = this.jobs?.takeRun(runOptions, executeHere) ?? executeHere()
     this.runCount++
@@ -394,20 +399,22 @@ export class InlineCampaign {
     // The determinism check names the call at which two recorded runs differ.
     const recordCalls = runOptions.record === true
     const simulate = () => runSimulation(scenario, { recordCalls, ...runOptions, deepHash })
-    const run = recordCalls ? recordTimerOrigins(() => recordDrawingPackages(simulate)) : simulate()
+    const record = () => recordTimerOrigins(() => recordDrawingPackages(simulate))
+    const [run, { state }] = inline.captureRun(recordCalls ? record : simulate)
     // `refusal` is a usage error, such as real I/O; `failure` is an error that the test threw.
     const { refusal } = inline
-    const { failure } = inline.latestRun.state
+    const { failure } = state
     if (refusal !== null) throw refusal
     const isAccepted = run.acceptedFailures?.some(({ property }) => property === noCrash.name)
     // The run may have ended before an event could report the error.
     if (failure !== null && run.verdict !== 'violated' && !isAccepted) throw failure.error
-    if (recordCalls) this.checkedLists.set(run, getCheckedLists(inline.latestRun.state))
+    if (recordCalls) this.checkedLists.set(run, getCheckedLists(state))
     return run
   }
 
   private requireRepeatable(run: Run): void {
-    const repeated = detectSavedReferences(() => this.execute({ plan: run.plan, record: true }))
+    const repeat = () => this.execute({ plan: run.plan, record: true })
+    const repeated = isLoadedLate ? detectSavedReferences(repeat) : repeat()
     requireSameRun(run, repeated)
     const lists = this.checkedLists.get(run)
     if (lists && this.checkedLists.get(repeated)!.hasGrownSince(lists))
@@ -432,25 +439,26 @@ export class InlineCampaign {
   /** The `seed` of an error is the label of the guided, systematic or race runs, if they found it. */
   private findGuidedPlan(): Plan | undefined {
     const { scenario, inline, options } = this
-    inline.exposesValues = true
-    const failing = findSearchedFailure(scenario, options.seed ?? '')
-    inline.exposesValues = false
-    return failing?.plan
+    const search = () => findSearchedFailure(scenario, options.seed ?? '')
+    return inline.withRunSettings({ exposesValues: true }, search)?.plan
   }
 
   private *runGuided(runs: RunSequence): RunSequence {
     const { inline, campaign } = this
     // The faults that guided runs add for real programs do not affect async nodes.
     if (!this.hasAimableRun) return
-    inline.exposesValues = true
-    const addAccepted = () =>
-      this.diagnostics.addAccepted(inline.latestRun.control.faultLog.accepted.values())
-    for (const _pause of this.limits.limit(runs)) {
-      addAccepted()
-      yield
+    const limited = this.limits.limit(runs)
+    const advance = () => inline.withRunSettings({ exposesValues: true }, () => limited.next())
+    try {
+      while (true) {
+        const [{ done }, { control }] = inline.captureRun(advance)
+        this.diagnostics.addAccepted(control.faultLog.accepted.values())
+        if (done) break
+        yield
+      }
+    } finally {
+      limited.return()
     }
-    addAccepted()
-    inline.exposesValues = false
     const failing = campaign.failures[0]?.runs[0]
     if (failing === undefined) return
     this.requireSameFirstRun()

@@ -4,47 +4,47 @@
 // the microtask queue.
 
 import { isOperationReference } from '../../failures/plans/generated-operations.ts'
-import { releaseRun } from '../../real-code/inline/checks/dropped-timers.ts'
-import type { FirstRuns } from '../../real-code/inline/checks/first-runs.ts'
-import { warnOfDoneCallback } from '../../real-code/inline/checks/run-warnings.ts'
-import type { FakeDiscoveries } from '../../real-code/inline/fakes/fake-discoveries.ts'
+import { shareProgramsBetweenRuns } from '../../real-code/inline/body/body-programs.ts'
+import { releaseRun } from '../../real-code/inline/body/dropped-timers.ts'
+import {
+  adjustTimes,
+  enforceDeadline,
+  runsToEndTime,
+} from '../../real-code/inline/body/fault-ending.ts'
+import { addOperations, checkOperations } from '../../real-code/inline/body/operations.ts'
+import { type NodeDeclaration, TestRun } from '../../real-code/inline/body/test-run.ts'
+import { trackContinuations } from '../../real-code/inline/checks/continuations.ts'
 import {
   listSynchronousFakes,
   listUnloadedModules,
-} from '../../real-code/inline/fakes/fake-usage.ts'
+} from '../../real-code/inline/checks/fake-usage.ts'
+import type { FirstRuns } from '../../real-code/inline/checks/first-runs.ts'
+import { getRunChecks } from '../../real-code/inline/checks/run-checks.ts'
+import { warnOfDoneCallback } from '../../real-code/inline/checks/run-warnings.ts'
+import type { FakeDiscoveries } from '../../real-code/inline/fakes/fake-discoveries.ts'
 import { excludeFromFakes } from '../../real-code/inline/fakes/held-objects.ts'
-import { listCommands } from '../../real-code/inline/generated/nested-commands.ts'
 import { saveSessionStorage } from '../../real-code/inline/globals/browser-apis.ts'
 import { emptyRandomPools } from '../../real-code/inline/globals/random-pools.ts'
 import { hideCallsOfEarlierRuns } from '../../real-code/inline/globals/spies.ts'
-import { shareProgramsBetweenRuns } from '../../real-code/inline/programs/body-programs.ts'
+import { type Incarnation, wakeUpTimer } from '../../real-code/inline/node/incarnation.ts'
+import { receivePacket } from '../../real-code/inline/node/node-network.ts'
+import { receiveMessage } from '../../real-code/inline/node/sim-node.ts'
+import { deliverTermination, exitIfIdle } from '../../real-code/inline/node/termination.ts'
 import { getDescriber, NodeDescriber } from '../../real-code/inline/report/node-describer.ts'
 import { ObjectSnapshot } from '../../real-code/inline/report/object-snapshot.ts'
 import { trackAwaits } from '../../real-code/inline/report/pending-awaits.ts'
 import { listSnapshotChanges } from '../../real-code/inline/report/snapshot-changes.ts'
 import { summarizeValue } from '../../real-code/inline/report/value-summary.ts'
 import { inlineMonitoring, trackAsyncSources } from '../../real-code/inline/run/async-sources.ts'
-import { trackContinuations } from '../../real-code/inline/run/continuations.ts'
-import {
-  adjustTimes,
-  enforceDeadline,
-  runsToEndTime,
-} from '../../real-code/inline/run/fault-ending.ts'
-import { type Incarnation, wakeUpTimer } from '../../real-code/inline/run/incarnation.ts'
 import { checkMicrotaskDrain } from '../../real-code/inline/run/microtasks.ts'
-import { addOperations, checkOperations } from '../../real-code/inline/run/operations.ts'
 import { cleanups, runAsOwner } from '../../real-code/inline/run/ownership.ts'
 import {
-  type LongerWait,
+  type RunSettings,
   RunState,
-  type StackTraces,
   terminationName,
+  testNodeName,
 } from '../../real-code/inline/run/run-state.ts'
-import { deliverTermination, exitIfIdle } from '../../real-code/inline/run/termination.ts'
-import { type NodeDeclaration, TestRun, testNodeName } from '../../real-code/inline/run/test-run.ts'
 import type { Sim } from '../../real-code/inline/sim-interface.ts'
-import { receiveMessage } from '../../real-code/inline/sim-node.ts'
-import { receivePacket } from '../../real-code/inline/sockets/node-network.ts'
 import type { Change } from '../../simulator/data/change.ts'
 import { clone } from '../../simulator/data/clone.ts'
 import { mapValues } from '../../simulator/data/collections.ts'
@@ -78,10 +78,11 @@ import { checkHang } from './checks/hang.ts'
 import { checkDeclarations } from './checks/node-declarations.ts'
 import { PlainFetchCheck } from './checks/plain-fetch-check.ts'
 import { observeRun, TestObservations } from './checks/test-observations.ts'
+import { needsMoreTime } from './checks/time-limit.ts'
 import { GeneratedWorkload } from './generated/generated-workload.ts'
-import { needsMoreTime } from './report/time-limit.ts'
-import { TimerModels } from './report/timer-models.ts'
+import { listCommands } from './generated/nested-commands.ts'
 import type { SimulatedOptions } from './simulated-options.ts'
+import { TimerModels } from './timer-models.ts'
 
 /** A context or a property's view of a node. In the simulator, both have the node's instance. */
 interface InstanceHolder {
@@ -140,20 +141,11 @@ export class InlineScenario {
   readonly explainSkippedOperations: SuiteHooks['explainSkippedOperations']
   readonly plainFetch: PlainFetchCheck | null
   readonly firstRuns: FirstRuns
-  /** The run that started last. */
-  latestRun!: TestRun
-  /** Whether new runs keep what the nodes print. */
-  keepsOutput = false
-  /** Which stack traces new runs capture. A run that is described for a report captures all. */
-  stackTraces: StackTraces = 'none'
-  /** Whether each node's state includes a summary of its value (see `summarizeValue`). */
-  exposesValues = false
-  /** While a hang is shrunk, only a run in which these awaits are pending counts as one. */
-  requiredAwaits: readonly string[] = []
-  /** The wait that new runs prolong. */
-  longerWait: LongerWait | null = null
   readonly timerModels = new TimerModels()
   private readonly test: InlineTest
+  private settings: RunSettings = {}
+  /** The run that started last. */
+  private latestRun!: TestRun
   private readonly runs = new WeakMap<object, TestRun>()
   private readonly programs = shareProgramsBetweenRuns(
     () => this.latestParameters,
@@ -341,6 +333,22 @@ export class InlineScenario {
     return this.observations
   }
 
+  /** The runs that `body` executes have these settings, in addition to those of an outer call. */
+  withRunSettings<Result>(settings: RunSettings, body: () => Result): Result {
+    const outer = this.settings
+    this.settings = { ...outer, ...settings }
+    try {
+      return body()
+    } finally {
+      this.settings = outer
+    }
+  }
+
+  /** Returns the result of `body`, with the state of the last run that it has started. */
+  captureRun<Result>(body: () => Result): [Result, TestRun] {
+    return [body(), this.latestRun]
+  }
+
   /** The runs that `body` executes are not observed, and `latestRun` is restored after them. */
   withoutObservation<Result>(body: () => Result): Result {
     const { latestRun } = this
@@ -377,9 +385,8 @@ export class InlineScenario {
     else this.beginSlice()
     const { environment } = instance
     const control = (environment as SimulatedEnvironment).control!
-    const stackTraces = getDescriber(instance) ? 'all' : this.stackTraces
-    const state = new RunState(environment, stackTraces, this.keepsOutput)
-    state.longerWait = this.longerWait
+    const { settings } = this
+    const state = new RunState(environment, settings, getDescriber(instance) !== undefined)
     state.plainFetch = this.plainFetch
     state.testFiles = this.test.testFiles ?? null
     emptyRandomPools()
@@ -394,11 +401,12 @@ export class InlineScenario {
       typeof run.declarations.get(recipient) === 'object' ? undefined : messageType
     const { until } = variant.parts
     if (variant.scenario !== null && variant.scenario.until > until)
-      enforceDeadline(control, until + (this.longerWait?.by ?? 0))
+      enforceDeadline(control, until + (settings.longerWait?.by ?? 0))
     this.runs.set(environment, run)
     this.latestRun = run
     const replay = () => runSimulation(this.scenario, { plan: control.plan })
-    const repeat = state.isDiscovery ? variant.discover : replay
+    const isDiscovery = state.purpose === 'discovery'
+    const repeat = isDiscovery ? variant.discover : replay
     if (this.test.deepHash !== false)
       this.test.discoveries.latestRun = { log: run.fakes.log, repeat }
     if (this.isObserving) this.runToObserve = run
@@ -428,13 +436,13 @@ export class InlineScenario {
     if (discovered !== null && state.failure === null)
       checkDeclarations(run, discovered, environment.nodes)
     // The plan of a guided run, which exposes values, does not have its faults.
-    if (this.isObserving && (state.isDiscovery || !(this.hasBegunFullRun || this.exposesValues)))
+    if (this.isObserving && (isDiscovery || !(this.hasBegunFullRun || settings.exposesValues)))
       this.addFirstRun(run, repeat)
     return run
   }
 
   private addFirstRun(run: TestRun, repeat: () => unknown): void {
-    this.hasBegunFullRun ||= !run.state.isDiscovery
+    this.hasBegunFullRun ||= run.state.purpose !== 'discovery'
     this.firstRuns.add(run.incarnations.get(testNodeName)!, () =>
       this.withoutObservation(() => {
         repeat()
@@ -473,7 +481,7 @@ export class InlineScenario {
     const { state, incarnations } = run
     const describer = getDescriber(instance)
     describer?.compareValue(incarnations.get(instance.id)?.result)
-    if (this.exposesValues && describer === undefined)
+    if (this.settings.exposesValues && describer === undefined)
       for (const [key, field] of Object.entries(
         summarizeValue(incarnations.get(instance.id)?.result?.value),
       ))
@@ -494,15 +502,17 @@ export class InlineScenario {
       type: 'eventually',
       // The node kinds whose state changes it observes: none.
       kinds: [],
-      isMetLater: (run, eventsMax) => needsMoreTime(this, run, eventsMax),
+      // A run that a report has prolonged has had its time.
+      isMetLater: (run, eventsMax) =>
+        !this.settings.longerWait && needsMoreTime(this, run, eventsMax),
       monitor: ([view]) => ({
         exercised: () => 1,
         ended: ({ at }) => {
           const run = this.runs.get((view as unknown as InstanceHolder).instance.environment)!
-          if (!run.state.isFinished) return checkHang(run, this.requiredAwaits, at)
-          run.state.hasDroppedWork ||= run.hasPendingWaits
+          if (!run.state.isFinished) return checkHang(run, at, this.settings.requiredAwaits)
+          const checks = getRunChecks(run.state)
           // A suite does not wait for the requests that a fault has left unanswered.
-          if (this.test.hooks) run.state.hasDroppedWork = false
+          checks.hasDroppedWork = !this.test.hooks && (checks.hasDroppedWork || run.hasPendingWaits)
           return null
         },
       }),

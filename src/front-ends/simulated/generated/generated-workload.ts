@@ -14,11 +14,7 @@ import {
   type Operations,
   type Shrink,
 } from '../../../failures/plans/generated-operations.ts'
-import {
-  isCommand,
-  listCommandShrinks,
-  listRemovals,
-} from '../../../real-code/inline/generated/nested-commands.ts'
+import { isCommand } from '../../../real-code/inline/generated/commands.ts'
 import {
   CommandRuns,
   computeDigest,
@@ -38,6 +34,7 @@ import {
   drawWorkload,
   type Sample,
 } from '../../testing/fast-check/sampling.ts'
+import { listCommandShrinks, listRemovals } from './nested-commands.ts'
 
 /** A generated list, and how to generate it again. */
 interface Derived extends Sample<unknown>, Pick<OperationReference, 'seed' | 'path'> {

@@ -1,4 +1,5 @@
 import { syncBuiltinESMExports } from 'node:module'
+import { wrapRaces } from '../../../real-code/inline/checks/continuations.ts'
 import { observeAssertionErrors } from '../../../real-code/inline/checks/hidden-failures.ts'
 import { guardAddons } from '../../../real-code/inline/globals/addons.ts'
 import { wrapAssertions } from '../../../real-code/inline/globals/assertions.ts'
@@ -7,7 +8,6 @@ import { refuseBrowserApis } from '../../../real-code/inline/globals/browser-api
 import { wrapClocks } from '../../../real-code/inline/globals/clocks.ts'
 import { wrapCompression } from '../../../real-code/inline/globals/compression.ts'
 import { wrapCrypto } from '../../../real-code/inline/globals/crypto.ts'
-import { wrapFakeTimers } from '../../../real-code/inline/globals/fake-timers.ts'
 import { wrapFiles } from '../../../real-code/inline/globals/files.ts'
 import { wrapIdentity } from '../../../real-code/inline/globals/identity.ts'
 import { wrapNativeIo } from '../../../real-code/inline/globals/native-io.ts'
@@ -19,13 +19,12 @@ import { trackSpies } from '../../../real-code/inline/globals/spies.ts'
 import { wrapSqlite } from '../../../real-code/inline/globals/sqlite.ts'
 import { wrapStackFormatter } from '../../../real-code/inline/globals/stack-formatter.ts'
 import { wrapTimers } from '../../../real-code/inline/globals/timers.ts'
+import { wrapUnhookedCallbacks } from '../../../real-code/inline/globals/unhooked-callbacks.ts'
 import { wrapVmContexts } from '../../../real-code/inline/globals/vm-contexts.ts'
 import { watchBackgroundTimers } from '../../../real-code/inline/real-sockets/background-timers.ts'
 import { guardLookups } from '../../../real-code/inline/real-sockets/lookup-guard.ts'
 import { guardThreads } from '../../../real-code/inline/real-sockets/thread-guard.ts'
 import { guardRealSockets } from '../../../real-code/inline/real-sockets/write-guard.ts'
-import { wrapRaces } from '../../../real-code/inline/run/continuations.ts'
-import { wrapUnhookedCallbacks } from '../../../real-code/inline/run/unhooked-callbacks.ts'
 import { wrapHttp } from '../../../real-code/inline/sockets/http.ts'
 import { wrapHttp2 } from '../../../real-code/inline/sockets/http2.ts'
 import { wrapNet } from '../../../real-code/inline/sockets/net.ts'
@@ -33,10 +32,12 @@ import { installContentDecoders } from '../../../real-code/shared/describe/conte
 import { createRuntimeError } from '../../../simulator/kernel/runtimes.ts'
 import { jestFile, refuseJestSandbox } from '../jest/jest-state.ts'
 import { observeExpectCalls } from '../vitest/expect-calls.ts'
+import { wrapFakeTimers } from '../vitest/fake-timers.ts'
 import { wrapPolling } from '../vitest/polling.ts'
 import { refuseSnapshotFiles } from '../vitest/snapshots.ts'
 import { wrapTestContexts } from '../vitest/test-context.ts'
-import { findVitestExports } from '../vitest/vitest-state.ts'
+import { detectVitest } from '../vitest/vitest-runner.ts'
+import { findCustomMatcherError, findVitestExports } from '../vitest/vitest-state.ts'
 
 /**
  * Wraps the globals for timers, clocks, randomness, I/O and output, so that code inside
@@ -46,6 +47,7 @@ export function installGlobals(): void {
   const runtimeError = createRuntimeError(process.versions, 'inline tests')
   if (runtimeError !== null) throw runtimeError
   refuseJestSandbox()
+  detectVitest()
   watchBackgroundTimers()
   wrapTimers()
   wrapClocks()
@@ -80,7 +82,7 @@ export function installGlobals(): void {
   wrapTestContexts()
   const vi = findVitestExports()?.vi
   if (vi !== undefined) trackSpies(vi)
-  observeAssertionErrors()
+  observeAssertionErrors(findCustomMatcherError())
   wrapRaces()
   wrapUnhookedCallbacks()
   jestFile?.wrapGlobals()

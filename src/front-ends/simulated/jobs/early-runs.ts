@@ -2,6 +2,7 @@
 // no mark on its test: what it covers and observes is returned as data, and counts only when the
 // campaign adopts the run.
 
+import { getRunChecks } from '../../../real-code/inline/checks/run-checks.ts'
 import { createRunOptions, type PlannedRun } from '../../../search/runs/run-sequence.ts'
 import { DiagnosticSet, emitDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import { captureHandlerRuns, recordHandlerRuns } from '../../../simulator/node/own-handlers.ts'
@@ -14,7 +15,6 @@ import {
 } from '../../../simulator/simulation/simulation.ts'
 import type { AssertionCoverage } from '../checks/assertion-coverage.ts'
 import type { RunIdentity } from '../checks/determinism-check.ts'
-import { readChecks } from '../checks/test-diagnostics.ts'
 import { observeRun } from '../checks/test-observations.ts'
 import type { InlineScenario } from '../inline-scenario.ts'
 import { discardSoftFailures } from '../vitest/vitest-state.ts'
@@ -77,13 +77,12 @@ export class EarlyRuns {
     const plan = isSystematic ? planned : planOf(inline.scenario, planned)
     const emitted = new DiagnosticSet()
     const execute = () => {
-      const run = emitted.collect(() =>
-        this.simulate(isSystematic ? createRunOptions(plan) : { plan }),
-      )
+      const options = isSystematic ? createRunOptions(plan) : { plan }
+      const [run, testRun] = inline.captureRun(() => emitted.collect(() => this.simulate(options)))
       // Reading the message of a violation may repeat the run, so it is captured too.
-      return { run, identity: getIdentity(run) }
+      return { run, testRun, identity: getIdentity(run) }
     }
-    const [[{ run, identity }, reached], handlers] = captureHandlerRuns(() =>
+    const [[{ run, testRun, identity }, reached], handlers] = captureHandlerRuns(() =>
       coverage.capture(execute),
     )
     if (dependsOnMachine(run, plan)) return {}
@@ -91,9 +90,9 @@ export class EarlyRuns {
     const passing = {
       // Nothing reads these parts of a systematic run that passes.
       run: isSystematic ? { ...run, states: {}, history: [] } : run,
-      checks: readChecks(inline.latestRun.state),
+      checks: getRunChecks(testRun.state),
       diagnostics: emitted.list(),
-      observations: observeRun(inline.latestRun),
+      observations: observeRun(testRun),
       reached,
       handlers,
     }

@@ -3,7 +3,7 @@
 // ends. For `expect.assertions` outside the body, the runner sees the count of a single run.
 
 import type { RunState } from '../../../real-code/inline/run/run-state.ts'
-import { createRejection } from '../../../real-code/inline/sim-node.ts'
+import { createRejection } from '../../../real-code/inline/stack-frames.ts'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { type ExpectState, listExpectStatesInRun } from './vitest-state.ts'
@@ -50,7 +50,7 @@ export class AssertionCount {
   /** Call it when the test's work has ended. Returns false if it has failed or refused the run. */
   check(): boolean {
     // The result of such a run does not count.
-    if (this.run.isProbe || this.run.refusal !== null) return true
+    if (this.run.purpose === 'probe' || this.run.refusal !== null) return true
     return listExpectStatesInRun().every((state) => this.checkState(state))
   }
 

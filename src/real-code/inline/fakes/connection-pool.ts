@@ -5,11 +5,10 @@
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import { seconds } from '../../../simulator/kernel/time.ts'
 import type { AnyMessage } from '../../../simulator/node/context.ts'
+import { type Incarnation, wakeUpTimer } from '../node/incarnation.ts'
 import { formatContents } from '../report/node-describer.ts'
-import { type Incarnation, wakeUpTimer } from '../run/incarnation.ts'
 import { bindAsyncContext } from '../run/ownership.ts'
-import { createRejection } from '../sim-node.ts'
-import type { CapturedStack } from '../stack-frames.ts'
+import { type CapturedStack, createRejection } from '../stack-frames.ts'
 import type { LoggedMessage } from './call-log.ts'
 import { createReply } from './call-messages.ts'
 
@@ -97,7 +96,7 @@ export class ConnectionPool {
       return Promise.reject(this.createError(message.type, origin))
     }
     return new Promise((resolve, reject) => {
-      if (caller.run.isDiscovery || caller.hasExited) return
+      if (caller.run.purpose === 'discovery' || caller.hasExited) return
       const id = caller.run.allocateCallId(caller.name)
       connection.calls.set(id, {
         request,

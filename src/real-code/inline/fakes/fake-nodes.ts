@@ -6,17 +6,17 @@ import type { AnyMessage } from '../../../simulator/node/context.ts'
 import { isThenable } from '../../../simulator/node/step.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { invalidValue } from '../../../simulator/options/messages.ts'
-import type { Incarnation } from '../run/incarnation.ts'
+import { FakeUsage } from '../checks/fake-usage.ts'
+import type { Incarnation } from '../node/incarnation.ts'
 import type { RunState } from '../run/run-state.ts'
+import { isReference } from '../values.ts'
 import type { LoggedMessage } from './call-log.ts'
 import { ClassObserver } from './class-observer.ts'
 import { ConnectionPool } from './connection-pool.ts'
 import { FakeClient } from './fake-client.ts'
 import type { FakeDiscoveries } from './fake-discoveries.ts'
-import { FakeUsage } from './fake-usage.ts'
 import type { FakeContext } from './method-use.ts'
 import { SharingCheck } from './sharing/sharing-check.ts'
-import { isReference } from './values.ts'
 
 const checkOptions = is.options<{
   readonly error?: () => unknown
@@ -112,7 +112,7 @@ export class FakeNodes {
   /** Call it when the test has finished or failed. It may refuse the run. */
   finish(): void {
     const { run, sharing, discoveries } = this.context
-    if (run.refusal !== null || run.isProbe) return
+    if (run.refusal !== null || run.purpose === 'probe') return
     for (const shared of sharing.fakes) shared.finish()
     discoveries.survivingState.finishRun(run, this.log)
   }

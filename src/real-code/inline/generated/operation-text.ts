@@ -15,7 +15,7 @@ import {
 } from '../../../simulator/data/graph.ts'
 import { classify, isObject } from '../../../simulator/data/kind.ts'
 import { FormattedValue, shortJson } from '../../../simulator/trace/short-json.ts'
-import { type CommandWrapper, isCommand, isCommandList } from './nested-commands.ts'
+import { type CommandWrapper, isCommand, isCommandList } from './commands.ts'
 
 /** `fc.toStringMethod`. */
 const toStringMethod = Symbol.for('fast-check/toStringMethod')
