@@ -229,11 +229,11 @@ export interface Property {
   /** The subset of `kinds` that a scenario may omit. */
   readonly optionalKinds?: readonly string[]
   /**
-   * Creates a change detector (`DirtyTracker`) for one node, which returns a dirty mask: one bit per part
-   * of the state that changed. The monitor is skipped when nothing it reads is dirty. If omitted,
-   * the monitor is called on every change.
+   * Creates a change detector (`DirtyTracker`) for the node with this id, which returns a dirty
+   * mask: one bit per part of the state that changed. The monitor is skipped when nothing it reads
+   * is dirty. If omitted, the monitor is called on every change.
    */
-  readonly news?: () => DirtyTracker
+  readonly news?: (node: string) => DirtyTracker
   /**
    * The bits of the dirty mask (see `news`) that this property depends on.
    * @defaultValue all bits

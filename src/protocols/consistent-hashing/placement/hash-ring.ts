@@ -4,7 +4,7 @@ import { keyHash } from './hashes/key-hash.ts'
 import { Word64 } from './hashes/word64.ts'
 import { createMembership } from './membership.ts'
 import type { Member } from './placement.ts'
-import { type RingDefinition, RingPlacement } from './ring.ts'
+import { type RingDefinition, RingPlacement, type RingPoints, sortPoints } from './ring.ts'
 
 /** Options for `hashRing`. */
 export interface HashRingOptions {
@@ -23,6 +23,12 @@ const VIRTUAL_NODES_MAX = 1_000_000
 const CIRCUMFERENCE = 4_503_599_627_370_496
 
 const checkOptions = is.options<HashRingOptions>({ virtualNodes: is.size() })
+
+/** Handlers often build the same ring for each key, which costs a hundred times the lookup. */
+const recentPoints = new Map<string, RingPoints>()
+const RECENT_RINGS_MAX = 64
+/** A larger ring is not kept. A point takes 12 bytes, so all kept rings take at most 15 MB. */
+const SHARED_POINTS_MAX = 20_000
 
 /** Scratch space for the 64-bit hash. `top52()` gives its upper 52 bits as a number. */
 const hash = new Word64()
@@ -73,8 +79,14 @@ export function createHashRingDefinition(
  * const larger = ring.join({ id: 'n4' }) // `ring` is unchanged
  */
 export function hashRing(members: readonly Member[], options: HashRingOptions = {}): RingPlacement {
-  return new RingPlacement({
+  const definition: RingDefinition = {
     ...createHashRingDefinition(members, options),
     rebuild: (newMembers) => hashRing(newMembers, options),
-  })
+  }
+  const memberKeys = definition.members.map(({ id, weight }) => `${weight} ${id.length} ${id}`)
+  const key = `${options.virtualNodes} ${memberKeys}`
+  const points = recentPoints.get(key) ?? sortPoints(definition)
+  if (recentPoints.size >= RECENT_RINGS_MAX) recentPoints.clear()
+  if (points.owners.length <= SHARED_POINTS_MAX) recentPoints.set(key, points)
+  return new RingPlacement(definition, points)
 }

@@ -35,6 +35,30 @@ export interface RingDefinition {
   readonly rebuild: (members: readonly Member[]) => RingPlacement
 }
 
+/** The virtual nodes in ascending order. Rings only read them, so equal rings may share them. */
+export interface RingPoints {
+  readonly positions: Float64Array
+  readonly owners: Int32Array
+}
+
+export function sortPoints(definition: RingDefinition): RingPoints {
+  const points = definition.members.flatMap((member, owner) => {
+    const positions = definition.virtualNodes(member)
+    if (positions.length === 0) {
+      throw new UsageError(
+        `Expected weights that give each member a virtual node, got ${member.weight} for '${member.id}', which is ` +
+          'too little beside the others; raise it.',
+      )
+    }
+    return positions.map((position) => ({ position, owner }))
+  })
+  points.sort((a, b) => a.position - b.position || a.owner - b.owner)
+  return {
+    positions: Float64Array.from(points, ({ position }) => position),
+    owners: Int32Array.from(points, ({ owner }) => owner),
+  }
+}
+
 /**
  * A ring of virtual nodes: a key belongs to the first virtual node at or after its position,
  * clockwise (Karger et al. 1997, §4); its replicas are the first *distinct* physical nodes from
@@ -53,25 +77,15 @@ export class RingPlacement implements Placement {
   readonly #owners: Int32Array
   readonly #definition: RingDefinition
 
-  constructor(definition: RingDefinition) {
+  /** @param points those of an equal ring, which saves sorting them again */
+  constructor(definition: RingDefinition, points: RingPoints = sortPoints(definition)) {
     this.#definition = definition
     this.algorithm = definition.algorithm
     this.members = definition.members
     this.nodes = listMemberIds(definition.members)
     this.circumference = definition.circumference
-    const points = definition.members.flatMap((member, owner) => {
-      const positions = definition.virtualNodes(member)
-      if (positions.length === 0) {
-        throw new UsageError(
-          `Expected weights that give each member a virtual node, got ${member.weight} for '${member.id}', which is ` +
-            'too little beside the others; raise it.',
-        )
-      }
-      return positions.map((position) => ({ position, owner }))
-    })
-    points.sort((a, b) => a.position - b.position || a.owner - b.owner)
-    this.#positions = Float64Array.from(points, ({ position }) => position)
-    this.#owners = Int32Array.from(points, ({ owner }) => owner)
+    this.#positions = points.positions
+    this.#owners = points.owners
   }
 
   /** Returns the position of `key` on the ring. */

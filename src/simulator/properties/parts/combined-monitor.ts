@@ -39,7 +39,7 @@ export class InnerMonitor {
     // relevant bits; `unread` says whether a skipped check counts as passed.
     const { news, reads = -1, unread } = this.property
     if (news === undefined) return true
-    const detector = getOrCreate(this.changeDetectors, view, news)
+    const detector = getOrCreate(this.changeDetectors, view, () => news(view.id))
     if ((detector.of(view.state) & reads) !== 0) return true
     if (unread !== 'nothing at risk') this.skippedChecks++
     return false

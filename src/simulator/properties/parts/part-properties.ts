@@ -17,6 +17,7 @@ import { CombinedMonitor, InnerMonitor, prefixWithGroup } from './combined-monit
 import { createGroupPredicate } from './group-predicate.ts'
 import { PartGroups, PartView, PropertyScope } from './groups.ts'
 import { GroupsMonitor } from './groups-monitor.ts'
+import { liftTracker } from './host-tracker.ts'
 
 /**
  * Combines properties of one name and type into one that fails if any of them does. The model
@@ -156,9 +157,8 @@ function liftToParts(
   property: RestrictedProperty,
   specs: PropertyScope['specs'],
 ): RestrictedProperty {
-  // Drop the node-level change detection (`news`, `reads`, `unread`); `GroupsMonitor` applies it
-  // per part.
-  const { news: _news, reads: _reads, unread: _unread, rule, hostKind, ...otherFields } = property
+  // The lifted detector finds the hosts that changed, and `GroupsMonitor` then finds their parts.
+  const { news, rule, hostKind, ...otherFields } = property
   const { name, kinds } = property
   const scope = new PropertyScope(specs, kinds, hostKind)
   const enclosingNodes = Object.keys(specs).filter((id) => scope.listPaths(id).length > 0)
@@ -172,6 +172,7 @@ function liftToParts(
     ...otherFields,
     isLifted: true,
     kinds: [...new Set([...kinds, ...enclosingNodes.map((id) => specs[id]!.kind)])],
+    ...(news && { news: liftTracker(news, scope, `${kinds} in ${hostKind}`) }),
     monitor: (nodes) => new GroupsMonitor(property, scope, nodes),
     ...(rule && { rule: liftRule(rule, property.type, scope) }),
   }

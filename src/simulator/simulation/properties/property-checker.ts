@@ -152,7 +152,7 @@ export class PropertyChecker {
       const needsNoTracking = view.groups.every(({ createTracker }) => createTracker === null)
       view.trackers = needsNoTracking
         ? defaultTrackers.get(view.kind)!
-        : mapPacked(view.groups, ({ createTracker }) => createTracker?.() ?? alwaysDirty)
+        : mapPacked(view.groups, ({ createTracker }) => createTracker?.(view.id) ?? alwaysDirty)
     }
     this.refreshActive()
   }

@@ -9,7 +9,7 @@ import type { TrackedProperty } from './tracked-property.ts'
 export interface SubscriberGroup {
   readonly properties: readonly TrackedProperty[]
   /** Creates the dirty tracker for a node; `null` if every event counts as a change. */
-  readonly createTracker: (() => DirtyTracker) | null
+  readonly createTracker: ((node: string) => DirtyTracker) | null
   /** Whether any of its properties is active. */
   isActive: boolean
 }

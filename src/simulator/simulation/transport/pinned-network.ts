@@ -70,7 +70,9 @@ export interface DeliveryPolicy {
 
 /** The delivery policy given by a plan's pins. */
 export class PinnedDeliveries implements DeliveryPolicy {
-  private readonly pins = new Map<string, Pin>()
+  /** The keys are numbers, because every message is looked up, and building a text is slow. */
+  private readonly pins = new Map<number, Pin>()
+  private readonly nodeCount: number
   /** The decision for unpinned messages; `null` to leave them to the random network. */
   private readonly defaultDecision: DeliveryDecision | null
   private readonly loopbackDecision: DeliveryDecision = { arrivals: [us(1)] }
@@ -84,6 +86,7 @@ export class PinnedDeliveries implements DeliveryPolicy {
     if (latency !== null) checkLatency(latency)
     this.defaultDecision = latency === null ? null : { arrivals: [latency] }
     this.counts = new LinkMessageCounter(nodes.length)
+    this.nodeCount = nodes.length
     for (const pin of pins) {
       const from = nodes.indexOf(pin.from)
       const to = nodes.indexOf(pin.to)
@@ -96,13 +99,17 @@ export class PinnedDeliveries implements DeliveryPolicy {
         throw new UsageError(
           `Expected a pin to be { from, to, nth, arrivals } with nodes of ${nodes.join(', ')}, nth from 1 and arrivals in whole µs, got ${JSON.stringify(pin)}.`,
         )
-      if (pin.over === undefined) this.pins.set(formatPinKey({ from, to, nth: pin.nth }), pin)
+      if (pin.over === undefined) this.pins.set(this.toKey(from, to, pin.nth), pin)
     }
+  }
+
+  private toKey(from: number, to: number, nth: number): number {
+    return (nth * this.nodeCount + from) * this.nodeCount + to
   }
 
   next(from: number, to: number): DeliveryDecision | null {
     const nth = this.counts.next(from, to)
-    const pin = this.pins.get(formatPinKey({ from, to, nth }))
+    const pin = this.pins.get(this.toKey(from, to, nth))
     return (
       pin ??
       (from === to && this.defaultDecision !== null ? this.loopbackDecision : this.defaultDecision)

@@ -1,7 +1,10 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { hashRing } from '../../../../src/protocols/consistent-hashing/placement/hash-ring.ts'
-import type { RingPlacement } from '../../../../src/protocols/consistent-hashing/placement/ring.ts'
+import {
+  createHashRingDefinition,
+  hashRing,
+} from '../../../../src/protocols/consistent-hashing/placement/hash-ring.ts'
+import { RingPlacement } from '../../../../src/protocols/consistent-hashing/placement/ring.ts'
 import { keys, memberships, nodes } from './memberships.ts'
 
 /**
@@ -135,4 +138,19 @@ test('invalid numbers of virtual nodes are rejected', () => {
     "got 1e-9 × 128 for 'n1'; choose weights around 1.",
   )
   expect(() => hashRing([{ id: 'n1', weight: 1e9 }])).toThrow('1 to 1000000 virtual nodes')
+})
+
+test('a ring that shares its points equals one that sorts its own', async () => {
+  const member = fc.record({
+    id: fc.constantFrom('a', 'b', 'a,1 1 b'),
+    weight: fc.constantFrom(1, 2),
+  })
+  const members = fc.uniqueArray(member, { selector: ({ id }) => id, minLength: 1 })
+  await fc.assert(
+    fc.property(members, fc.constantFrom(undefined, 1, 2), (members, virtualNodes) => {
+      const options = virtualNodes === undefined ? {} : { virtualNodes }
+      const plain = new RingPlacement(createHashRingDefinition(members, options))
+      expect(hashRing(members, options).ranges(2)).toEqual(plain.ranges(2))
+    }),
+  )
 })

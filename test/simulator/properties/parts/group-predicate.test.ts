@@ -176,16 +176,17 @@ it.each([
   expect(simulate(subject, { seed: 1 }).verdict).toBe(verdict)
 })
 
+const command = fc
+  .tuple(
+    fc.constantFrom('add', 'add', 'remove', 'serve', 'rest', 'advance', 'regress'),
+    fc.constantFrom('x', 'y'),
+  )
+  .map((words) => words.join(' '))
+const step = fc
+  .tuple(fc.constantFrom('n1', 'n2'), fc.array(command, { minLength: 1, maxLength: 3 }))
+  .map(([node, commands]) => `${node} ${commands.join(', ')}`)
+
 it('run and verify agree on random sequences of steps', { tags: 'slow' }, async () => {
-  const command = fc
-    .tuple(
-      fc.constantFrom('add', 'add', 'remove', 'serve', 'rest', 'advance', 'regress'),
-      fc.constantFrom('x', 'y'),
-    )
-    .map((words) => words.join(' '))
-  const step = fc
-    .tuple(fc.constantFrom('n1', 'n2'), fc.array(command, { minLength: 1, maxLength: 3 }))
-    .map(([node, commands]) => `${node} ${commands.join(', ')}`)
   await fc.assert(
     fc.property(fc.constantFrom(...Object.keys(properties)), fc.array(step), (name, steps) => {
       const [inRun, inSearch] = findViolations(name, steps)
@@ -193,4 +194,58 @@ it('run and verify agree on random sequences of steps', { tags: 'slow' }, async 
     }),
     { numRuns: cases(3000, 150) },
   )
+})
+
+/** Counts its calls in `calls`. */
+const detectChanges = (calls) => () => {
+  let previous = ''
+  return {
+    of({ serves, epoch }) {
+      calls.count++
+      const current = `${serves} ${epoch}`
+      const isDirty = current !== previous
+      previous = current
+      return Number(isDirty)
+    },
+  }
+}
+
+it('a change detector changes no violation, also if a host rejoins with an equal state', async () => {
+  const changes = fc.subarray([
+    at(ms(2), { type: 'remove', node: 'n2' }),
+    at(ms(2), { type: 'crash', node: 'n1', lasts: ms(1) }),
+  ])
+  const names = fc.constantFrom(...Object.keys(properties))
+  await fc.assert(
+    fc.property(names, fc.array(step), changes, (name, steps, faults) => {
+      const rejoins = faults.some(({ fault }) => fault.type === 'remove')
+      const run = (property) =>
+        simulate(
+          createScenario(steps, {
+            faults: rejoins ? [...faults, at(ms(4), { type: 'add', node: 'n2' })] : faults,
+            holds: [property],
+            verify: undefined,
+          }),
+          { seed: 1 },
+        ).violations.map(({ at, message }) => ({ at, message }))
+      const plain = properties[name]
+      expect(run({ ...plain, news: detectChanges({ count: 0 }) })).toEqual(run(plain))
+    }),
+    { numRuns: cases(3000, 150) },
+  )
+})
+
+it('the properties of a part share a change detector for the steps that change nothing', () => {
+  const countCalls = (propertyCount, idleSteps) => {
+    const calls = { count: 0 }
+    const news = detectChanges(calls)
+    const holds = Array.from({ length: propertyCount }, (_, index) => ({
+      ...always(`p${index}`, shard, () => true),
+      news,
+    }))
+    const steps = ['n1 add x', ...Array(idleSteps).fill('n1 rest x')]
+    simulate(createScenario(steps, { holds }), { seed: 1 })
+    return calls.count
+  }
+  expect(countCalls(5, 30) - countCalls(5, 10)).toBe(20)
 })
