@@ -3,12 +3,12 @@ import { closeSync, mkdtempSync, openSync, writeSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { type Cleaner, startCleaner } from '../../platform/processes/cleaner.ts'
+import { shareHintFlags } from '../../platform/processes/hint-flags.ts'
 import { splitLines } from '../../platform/processes/split-lines.ts'
 import { getStallTimeoutMs } from '../../simulator/kernel/activity.ts'
 import { getErrorMessage, UsageError } from '../../simulator/kernel/errors.ts'
 import { withoutDeterminismGuard } from '../../simulator/simulation/determinism-guard.ts'
 import { createRunError } from './errors.ts'
-import { shareHintFlags } from './hint-flags.ts'
 import { type ChannelFailure, LineChannel, tickMs } from './line-channel.ts'
 import {
   type Exit,

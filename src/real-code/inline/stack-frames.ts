@@ -6,7 +6,7 @@ import {
   parseFrames,
   toFramePath,
 } from '../../simulator/kernel/stack-frames.ts'
-import { reportedFiles } from '../shared/describe/call-sites.ts'
+import { reportedFiles } from '../programs/describe/call-sites.ts'
 
 /** For polling loops, in which a deep stack trace costs far more than an iteration. */
 const shallowStackLimit = 14

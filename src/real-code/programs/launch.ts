@@ -10,9 +10,9 @@ import type { WorkloadContext } from '../../simulator/node/definition.ts'
 import * as is from '../../simulator/options/checks.ts'
 import type { CreateFakeCaller } from '../shared/fakes/boundary.ts'
 import { createReplacementError } from '../shared/fakes/errors.ts'
-import { ProjectImage, precompile, type SourceFile } from '../shared/loader/project-image.ts'
 import { home } from '../shared/machine.ts'
 import type { ScheduleCompilation } from '../shared/program-hooks.ts'
+import { ProjectImage, precompile, type SourceFile } from './loader/project-image.ts'
 
 /** Options for starting a Node.js program on a node. */
 export interface ProgramOptions<State extends object = Record<string, unknown>> {

@@ -7,13 +7,19 @@ import { isDeepStrictEqual } from 'node:util'
 import { deserialize, serialize } from 'node:v8'
 import { findPackage } from '../../../platform/compiler/files.ts'
 import { fromKeys, mapValues } from '../../../simulator/data/collections.ts'
-import type { SourceFile } from '../../shared/loader/project-image.ts'
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
+import {
+  type AddonRules,
+  findAddonPackage,
+  isAddonAllowed,
+  knownAddons,
+} from '../../shared/known-addons.ts'
 import { THREAD_POOL_LATENCY } from '../../shared/machine.ts'
 import { toBuffer } from '../../shared/sockets/packets.ts'
 import { createCodedError } from '../../shared/system-error.ts'
 import type { Callback } from '../builtins/callbacks.ts'
 import { currentProcess } from '../emulated-process.ts'
+import type { SourceFile } from '../loader/project-image.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { loadBetterSqlite3 } from '../sqlite/better-sqlite3.ts'
 import {
   type AddonMembers,
@@ -22,7 +28,6 @@ import {
   CALL_TIMEOUT_SECONDS,
   callAddonThread,
 } from './addon-thread.ts'
-import { type AddonRules, findAddonPackage, isAddonAllowed, knownAddons } from './known-addons.ts'
 
 const REPLACE_ADVICE = 'replace the package with the option modules'
 

@@ -1,7 +1,7 @@
 // `AsyncLocalStorage` and `AsyncResource`. The emulated event loop keeps their current values in
 // `jobs.context`, and restores them for each callback.
 
-import { type AsyncContext, jobs } from '../../shared/loop/jobs.ts'
+import { type AsyncContext, jobs } from '../loop/jobs.ts'
 import type { AnyFunction } from './callbacks.ts'
 
 function runInContext(

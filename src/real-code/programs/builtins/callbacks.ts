@@ -1,11 +1,11 @@
 // Converts between synchronous, callback and promise styles on the emulated event loop.
 
 import { promisify as nodePromisify } from 'node:util'
-import { nextTick } from '../../shared/loop/jobs.ts'
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
 import { THREAD_POOL_LATENCY } from '../../shared/machine.ts'
 import { createInvalidArgTypeError } from '../../shared/system-error.ts'
 import { currentProcess } from '../emulated-process.ts'
+import { nextTick } from '../loop/jobs.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 
 export type AnyFunction = (...args: never[]) => unknown
 export type Callback = (error: unknown, ...results: unknown[]) => void

@@ -1,10 +1,10 @@
 // `node:child_process`. A probe for an optional tool, such as `npm -v` or `git rev-parse`, fails as
 // in a container without other programs.
 
-import { nextTick } from '../../shared/loop/jobs.ts'
 import { createFileError } from '../../shared/system-error.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { withHandleRef } from '../loop/handle-ref.ts'
+import { nextTick } from '../loop/jobs.ts'
 import type { Callback } from './callbacks.ts'
 import { EventEmitter } from './events.ts'
 import { stream } from './streams.ts'

@@ -1,9 +1,9 @@
 // `node:diagnostics_channel`, with separate channels for each emulated process.
 
 import { fromKeys, getOrCreate } from '../../../simulator/data/collections.ts'
-import { nextTick } from '../../shared/loop/jobs.ts'
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
 import { perProcess } from '../emulated-process.ts'
+import { nextTick } from '../loop/jobs.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 import type { AsyncLocalStorage } from './async-hooks.ts'
 import type { AnyFunction, Callback } from './callbacks.ts'
 

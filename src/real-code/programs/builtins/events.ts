@@ -2,11 +2,11 @@
 
 import NodeEmitter from 'node:events'
 import { emulatedEmitterBrand } from '../../shared/builtins/emulated-emitter-brand.ts'
-import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../../shared/loop/coroutines.ts'
-import { jobs } from '../../shared/loop/jobs.ts'
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
 import { createAbortError } from '../../shared/system-error.ts'
 import { unsupported } from '../emulated-process.ts'
+import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../loop/coroutines.ts'
+import { jobs } from '../loop/jobs.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 
 type EventSource = NodeEmitter | EventTarget
 type Listener = (...args: unknown[]) => void

@@ -1,6 +1,6 @@
 import { StringDecoder } from 'node:string_decoder'
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
 import { createAbortError } from '../../shared/system-error.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { addAbortListener, EventEmitter, on } from './events.ts'
 import { addListeners } from './listeners.ts'
 

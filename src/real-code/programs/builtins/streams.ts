@@ -6,19 +6,14 @@ import type NodeStream from 'node:stream'
 import type * as WebStreams from 'node:stream/web'
 import stringDecoder from 'node:string_decoder'
 import { libraryRequire } from '../../../platform/compiler/files.ts'
-import { ProjectImage } from '../../shared/loader/project-image.ts'
-import {
-  type Coroutine,
-  EmulatedAsyncGenerator,
-  Iteration,
-  spawn,
-} from '../../shared/loop/coroutines.ts'
-import { nextTick } from '../../shared/loop/jobs.ts'
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
 import { toBuffer } from '../../shared/sockets/packets.ts'
 import { createAbortError } from '../../shared/system-error.ts'
 import { unsupported } from '../emulated-process.ts'
 import { ProgramModules } from '../loader/modules.ts'
+import { ProjectImage } from '../loader/project-image.ts'
+import { type Coroutine, EmulatedAsyncGenerator, Iteration, spawn } from '../loop/coroutines.ts'
+import { nextTick } from '../loop/jobs.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { runtime } from '../realm/lowered-operations.ts'
 import { share } from '../realm/patches.ts'
 import { exposeStreamState } from '../web/stream-state.ts'

@@ -2,9 +2,9 @@
 // Here a transport runs in the program's own process, on the simulated disk and network.
 
 import type { Writable } from 'node:stream'
-import { nextTick } from '../../shared/loop/jobs.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { withHandleRef } from '../loop/handle-ref.ts'
+import { nextTick } from '../loop/jobs.ts'
 import { EventEmitter } from './events.ts'
 
 interface TransportOptions {

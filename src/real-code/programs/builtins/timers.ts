@@ -2,10 +2,7 @@
 
 import { promisify } from 'node:util'
 import { activeSample } from '../../../platform/progress/event-sample.ts'
-import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../../shared/loop/coroutines.ts'
 import { IterationClock } from '../../shared/loop/iteration-clock.ts'
-import { jobs } from '../../shared/loop/jobs.ts'
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
 import {
   createTimerExecutor,
   IntervalTicks,
@@ -14,7 +11,10 @@ import {
 } from '../../shared/timer-rules.ts'
 import type { TimerTracker } from '../describe/program-describer.ts'
 import { currentProcess, type EmulatedProcess, perProcess } from '../emulated-process.ts'
+import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../loop/coroutines.ts'
 import { handleRef, withHandleRef } from '../loop/handle-ref.ts'
+import { jobs } from '../loop/jobs.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 import type { Task } from '../loop/task-queue.ts'
 import { requireFunction } from './callbacks.ts'
 

@@ -1,6 +1,6 @@
 import util from 'node:util'
 import { CryptoKey } from '../../shared/crypto/crypto-key.ts'
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 
 /** `util.types`, which also recognizes the emulated classes. */
 export const types = {

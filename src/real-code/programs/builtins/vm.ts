@@ -2,8 +2,8 @@
 // Its code is lowered like the program's own. Code takes no virtual time, so no `timeout` expires.
 
 import node from 'node:vm'
-import { lowerEvalText } from '../../shared/loader/compiler.ts'
 import { currentProcess, unsupported } from '../emulated-process.ts'
+import { lowerEvalText } from '../loader/compiler.ts'
 import { ProgramFunction } from '../realm/function-constructor.ts'
 import { evaluateGlobally, runtime } from '../realm/lowered-operations.ts'
 

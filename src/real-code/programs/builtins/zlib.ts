@@ -2,10 +2,10 @@
 // its synchronous interface instead.
 
 import zlib, { constants } from 'node:zlib'
-import { nextTick } from '../../shared/loop/jobs.ts'
 import { startLocalWork } from '../../shared/loop/local-work.ts'
 import { createCodedError } from '../../shared/system-error.ts'
 import { currentProcess } from '../emulated-process.ts'
+import { nextTick } from '../loop/jobs.ts'
 import { makeCallable } from './callable-classes.ts'
 import { type Callback, toCallbackArgs, withOptionalCallback } from './callbacks.ts'
 import { stream } from './streams.ts'

@@ -14,7 +14,6 @@ import {
   sign,
 } from '../../shared/crypto/seeded-keys.ts'
 import { subtleOperations } from '../../shared/crypto/subtle-operations.ts'
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
 import { toBuffer } from '../../shared/sockets/packets.ts'
 import { createAbortError } from '../../shared/system-error.ts'
 import {
@@ -25,6 +24,7 @@ import {
 } from '../builtins/callbacks.ts'
 import { stream } from '../builtins/streams.ts'
 import { currentProcess } from '../emulated-process.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { randomBytes, randomFillSync, randomInt, randomUUID, randomUUIDv7 } from './random.ts'
 
 setDefaultEntropy({

@@ -1,7 +1,7 @@
 import { formatLocation } from '../../../simulator/kernel/stack-frames.ts'
-import { captureCallSites } from '../../shared/describe/call-sites.ts'
-import type { ProjectImage } from '../../shared/loader/project-image.ts'
-import type { Jobs } from '../../shared/loop/jobs.ts'
+import type { ProjectImage } from '../loader/project-image.ts'
+import type { Jobs } from '../loop/jobs.ts'
+import { captureCallSites } from './call-sites.ts'
 
 /** The key of the user's latest line in the async context. */
 const lineKey = {}

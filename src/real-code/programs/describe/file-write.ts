@@ -1,6 +1,6 @@
-import type { Origin } from '../../shared/describe/async-calls.ts'
 import type { Action } from '../../shared/describe/event-notes.ts'
 import type { ContentChange, Inode } from '../files/inode.ts'
+import type { Origin } from './async-calls.ts'
 import {
   formatContents,
   formatData,

@@ -14,8 +14,6 @@ import type {
 import type { NodeInstance } from '../../../simulator/node/instance/node-instance.ts'
 import type { Packet } from '../../../simulator/node/packet.ts'
 import { isControlPacket } from '../../../simulator/trace/http2-text.ts'
-import { AsyncCalls, nameConcurrentCall, type Origin } from '../../shared/describe/async-calls.ts'
-import { formatCallSite } from '../../shared/describe/call-sites.ts'
 import { locateRequests } from '../../shared/describe/connection-log.ts'
 import {
   type Action,
@@ -31,7 +29,9 @@ import {
 import { TimerActivity, type TimerEnding } from '../../shared/describe/timer-activity.ts'
 import { formatFiredTimer } from '../../shared/describe/timer-text.ts'
 import { beginFiring, endFiring } from '../../shared/describe/unused-timeouts.ts'
-import type { ProjectImage } from '../../shared/loader/project-image.ts'
+import type { ProjectImage } from '../loader/project-image.ts'
+import { AsyncCalls, nameConcurrentCall, type Origin } from './async-calls.ts'
+import { formatCallSite } from './call-sites.ts'
 import { FakeActivity } from './fake-activity.ts'
 import { FileActivity } from './file-activity.ts'
 import { IdlePolls } from './idle-polls.ts'

@@ -7,10 +7,10 @@ import { findTemporal } from '../../../platform/corpus/region/temporal.ts'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import { builtInName, className, isTemporal } from '../../../simulator/data/kind.ts'
 import type { Boundary, Cross, ValueConversion } from '../../shared/fakes/boundary.ts'
-import { asyncFunctionPrototype, EmulatedAsyncGenerator } from '../../shared/loop/coroutines.ts'
-import { EmulatedPromise } from '../../shared/loop/promise.ts'
 import { createDate } from '../builtins/clocks.ts'
 import { stream } from '../builtins/streams.ts'
+import { asyncFunctionPrototype, EmulatedAsyncGenerator } from '../loop/coroutines.ts'
+import { EmulatedPromise } from '../loop/promise.ts'
 
 /** Under Jest, the test has its own versions of these. */
 const builtInClasses = [

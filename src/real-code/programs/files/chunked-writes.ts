@@ -2,10 +2,10 @@
 // they accept streams and iterables, and write in chunks, between which other calls can run
 // (`writeFileHandle` in Node's lib/internal/fs/promises.js).
 
-import { Iteration } from '../../shared/loop/coroutines.ts'
 import { toBuffer } from '../../shared/sockets/packets.ts'
 import { createAbortError } from '../../shared/system-error.ts'
 import { throwIfInterrupted } from '../emulated-process.ts'
+import { Iteration } from '../loop/coroutines.ts'
 import {
   checkData,
   type File,

@@ -1,11 +1,11 @@
 // The `fs` operations that walk directories: `opendir` and `cp`.
 
 import { posix } from 'node:path'
-import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../../shared/loop/coroutines.ts'
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
 import { createCodedError } from '../../shared/system-error.ts'
 import { type Callback, promisify, withOptionalCallback } from '../builtins/callbacks.ts'
 import { currentProcess } from '../emulated-process.ts'
+import { type Coroutine, EmulatedAsyncGenerator, Yielded } from '../loop/coroutines.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { contentOperations } from './content-operations.ts'
 import type { IoSteps } from './io-steps.ts'
 import { metadataReads, metadataWrites } from './metadata-operations.ts'

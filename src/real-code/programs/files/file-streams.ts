@@ -2,12 +2,12 @@
 
 import type { Duplex } from 'node:stream'
 import { inherits } from 'node:util'
-import { nextTick } from '../../shared/loop/jobs.ts'
 import { toBuffer } from '../../shared/sockets/packets.ts'
 import { createCodedError } from '../../shared/system-error.ts'
 import type { Callback } from '../builtins/callbacks.ts'
 import { stream } from '../builtins/streams.ts'
 import { currentProcess } from '../emulated-process.ts'
+import { nextTick } from '../loop/jobs.ts'
 import { normalizeOptions } from './content-operations.ts'
 import { callWithCallback } from './dispatch.ts'
 import type { Path } from './open-files.ts'

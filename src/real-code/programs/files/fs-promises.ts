@@ -2,11 +2,11 @@
 
 import type { FileReadResult } from 'node:fs/promises'
 import { fromKeys } from '../../../simulator/data/collections.ts'
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
 import { EventEmitter } from '../builtins/events.ts'
 import { guardOptions } from '../builtins/option-guards.ts'
 import { Interface } from '../builtins/readline.ts'
 import { stream, toWebReadable } from '../builtins/streams.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { share } from '../realm/patches.ts'
 import { chunkedWrites } from './chunked-writes.ts'
 import { getRemovalArgs } from './directory-operations.ts'

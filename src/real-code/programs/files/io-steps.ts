@@ -1,4 +1,4 @@
-import type { Coroutine } from '../../shared/loop/coroutines.ts'
+import type { Coroutine } from '../loop/coroutines.ts'
 
 /**
  * An `fs` operation in progress. It yields each kind of I/O that it waits for; other events may run

@@ -1,13 +1,13 @@
 // `fs.watchFile`, which polls a file's attributes on virtual time.
 
 import { getOrCreate } from '../../../simulator/data/collections.ts'
-import { nextTick } from '../../shared/loop/jobs.ts'
 import { requireFunction } from '../builtins/callbacks.ts'
 import { EventEmitter } from '../builtins/events.ts'
 import { path as pathModule } from '../builtins/process.ts'
 import { timers } from '../builtins/timers.ts'
 import { perProcess } from '../emulated-process.ts'
 import { handleRef, withHandleRef } from '../loop/handle-ref.ts'
+import { nextTick } from '../loop/jobs.ts'
 import { Inode } from './inode.ts'
 import { getOpenFiles, type Path, pathToString } from './open-files.ts'
 import { Stats } from './stats.ts'

@@ -10,10 +10,7 @@ import type { SimulatedEnvironment } from '../../../simulator/simulation/loop/si
 import type { DiskError, DiskFaultKind } from '../../../simulator/storage/disk.ts'
 import { countTornBytes, type WriteExtent } from '../../../simulator/storage/torn-write.ts'
 import type { DiskChange } from '../../../simulator/trace/calls/names.ts'
-import { type ExternalPackage, imageFolder } from '../../shared/loader/project-image.ts'
-import { watchFile } from '../../shared/loader/watch-mode.ts'
 import { home } from '../../shared/machine.ts'
-import { readRealFile } from '../../shared/real-files.ts'
 import { toBuffer } from '../../shared/sockets/packets.ts'
 import { createFileError, type ErrorCode } from '../../shared/system-error.ts'
 import { now } from '../builtins/clocks.ts'
@@ -21,6 +18,9 @@ import type { InterruptedWrite } from '../describe/file-activity.ts'
 import { findDescriber } from '../describe/program-describer.ts'
 import { currentProcess } from '../emulated-process.ts'
 import type { LaunchConfig } from '../launch.ts'
+import { type ExternalPackage, imageFolder } from '../loader/project-image.ts'
+import { watchFile } from '../loader/watch-mode.ts'
+import { readRealFile } from '../real-files.ts'
 import {
   drawSurvivingContents,
   drawSurvivingNames,

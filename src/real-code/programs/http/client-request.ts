@@ -1,5 +1,4 @@
 import { urlToHttpOptions } from 'node:url'
-import { jobs, nextTick } from '../../shared/loop/jobs.ts'
 import {
   createAbortError,
   createCodedError,
@@ -7,6 +6,7 @@ import {
 } from '../../shared/system-error.ts'
 import { addListeners } from '../builtins/listeners.ts'
 import { currentProcess } from '../emulated-process.ts'
+import { jobs, nextTick } from '../loop/jobs.ts'
 import { isParserDetached, type Socket } from '../sockets/socket.ts'
 import {
   Agent,

@@ -7,10 +7,10 @@ import {
   createUndiciError,
   RESPONSE_TIMEOUT_MS,
 } from '../../shared/http/undici-errors.ts'
-import { jobs, nextTick } from '../../shared/loop/jobs.ts'
 import { removeBrackets } from '../../shared/sockets/addresses.ts'
 import { stream } from '../builtins/streams.ts'
 import { perProcess } from '../emulated-process.ts'
+import { jobs, nextTick } from '../loop/jobs.ts'
 import type { Socket } from '../sockets/socket.ts'
 import { Agent } from './agent.ts'
 import { ClientRequest } from './client-request.ts'

@@ -1,7 +1,7 @@
 // The option `integrity` of `fetch`, as Node.js applies it.
 
 import { hash } from 'node:crypto'
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 import type { Body } from './fetch-body.ts'
 import { createFetchError } from './fetch-dispatcher.ts'
 

@@ -1,7 +1,7 @@
-import { jobs, nextTick } from '../../shared/loop/jobs.ts'
 import { addListeners } from '../builtins/listeners.ts'
 import { stream } from '../builtins/streams.ts'
 import { isInProcess } from '../emulated-process.ts'
+import { jobs, nextTick } from '../loop/jobs.ts'
 import type { Socket } from '../sockets/socket.ts'
 import { type HeadersByName, toDistinctHeaders, toHeaders } from './header-fields.ts'
 import type { MessageHead } from './parser.ts'

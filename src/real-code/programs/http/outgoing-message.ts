@@ -1,6 +1,6 @@
-import { nextTick } from '../../shared/loop/jobs.ts'
 import { fromLatin1, toLatin1 } from '../../shared/sockets/packets.ts'
 import { createCodedError, createInvalidArgTypeError } from '../../shared/system-error.ts'
+import { nextTick } from '../loop/jobs.ts'
 import { type Done, Socket } from '../sockets/socket.ts'
 import { formatHeaderLines, type HeaderValue, OutgoingHeaders } from './outgoing-headers.ts'
 

@@ -1,18 +1,18 @@
 import { findPackage } from '../../../platform/compiler/files.ts'
-import { captureCallSites } from '../../shared/describe/call-sites.ts'
 import { grpcPackage, grpcTlsAdvice } from '../../shared/http2/grpc-package.ts'
 import { type Http2Host, unsupportedAdvice } from '../../shared/http2/host.ts'
-import { nextTick } from '../../shared/loop/jobs.ts'
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
+import { createHttp2 } from '../../shared/http2/http2.ts'
 import { AsyncResource } from '../builtins/async-hooks.ts'
 import { now } from '../builtins/clocks.ts'
 import { EventEmitter } from '../builtins/events.ts'
 import { stream } from '../builtins/streams.ts'
 import { queueMicrotask, timers } from '../builtins/timers.ts'
+import { captureCallSites } from '../describe/call-sites.ts'
 import { currentProcess } from '../emulated-process.ts'
+import { nextTick } from '../loop/jobs.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { Server } from '../sockets/server.ts'
 import { connect, Socket } from '../sockets/socket.ts'
-import { createHttp2 } from './http2.ts'
 
 /** Returns the emulated members of a program's `node:http2`. */
 export function createProgramHttp2(): object {

@@ -6,8 +6,8 @@
 // releases, the process has just evaluated all of them, and it has patched nothing that they use.
 // In every other case the package builds its own tables.
 
-import type { Compiled } from '../../shared/loader/compiler.ts'
 import { isPatched } from '../realm/patches.ts'
+import type { Compiled } from './compiler.ts'
 
 const mimeDbIndex = '2ccebf3d525708c915c6a86ffbb68e50'
 

@@ -11,24 +11,18 @@ import {
   wrapCommonJs,
 } from '../../../platform/compiler/namespace.ts'
 import type { ImportKind } from '../../../platform/compiler/resolve.ts'
-import type { Compiled } from '../../shared/loader/compiler.ts'
-import {
-  type ExternalPackage,
-  fromFileUrl,
-  type ProjectImage,
-  type SourceFile,
-} from '../../shared/loader/project-image.ts'
-import { type Coroutine, track } from '../../shared/loop/coroutines.ts'
+import { createCodedError } from '../../shared/system-error.ts'
+import { type Coroutine, track } from '../loop/coroutines.ts'
 import {
   createPendingPromise,
   EmulatedPromise,
   rejectWith,
   resolveWith,
   whenSettled,
-} from '../../shared/loop/promise.ts'
-import { readRealFile } from '../../shared/real-files.ts'
-import { createCodedError } from '../../shared/system-error.ts'
+} from '../loop/promise.ts'
+import { readRealFile } from '../real-files.ts'
 import { createStrictGlobal } from '../realm/strict-global.ts'
+import type { Compiled } from './compiler.ts'
 import { evaluateMimeTypes, isKnownMimeTypes } from './mime-tables.ts'
 import {
   type CommonJsModule,
@@ -37,6 +31,12 @@ import {
   listModuleFolders,
   runByExtension,
 } from './module-class.ts'
+import {
+  type ExternalPackage,
+  fromFileUrl,
+  type ProjectImage,
+  type SourceFile,
+} from './project-image.ts'
 
 const isEsModule = Symbol('isEsModule')
 

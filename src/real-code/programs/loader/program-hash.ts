@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { hashText, isInstalled } from '../../../platform/compiler/files.ts'
-import { precompile, type SourceFile } from '../../shared/loader/project-image.ts'
+import { precompile, type SourceFile } from './project-image.ts'
 
 /**
  * Hashes a program with all that it imports, installed packages included. The hash is the same in

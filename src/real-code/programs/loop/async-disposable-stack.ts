@@ -1,5 +1,5 @@
-import { type Coroutine, spawn } from '../../shared/loop/coroutines.ts'
-import type { EmulatedPromise } from '../../shared/loop/promise.ts'
+import { type Coroutine, spawn } from './coroutines.ts'
+import type { EmulatedPromise } from './promise.ts'
 
 type Disposer = () => unknown
 

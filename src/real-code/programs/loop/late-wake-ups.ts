@@ -1,6 +1,6 @@
 import type { Micros } from '../../../simulator/kernel/time.ts'
-import type { Jobs } from '../../shared/loop/jobs.ts'
 import { orderAfterWakeUp, type WakeUps } from '../../shared/loop/wake-ups.ts'
+import type { Jobs } from './jobs.ts'
 import type { Task, TaskQueue } from './task-queue.ts'
 
 interface ProcessLoop {

@@ -1,6 +1,6 @@
 // Implements the transcendental `Math` functions so that results are the same on every machine.
 
-import { jobs } from '../../shared/loop/jobs.ts'
+import { jobs } from '../loop/jobs.ts'
 import {
   type DoubleDouble,
   divide,

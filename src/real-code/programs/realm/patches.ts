@@ -1,7 +1,7 @@
 // Emulated processes share the built-in objects of one JavaScript realm. This module keeps each
 // process's monkey patches of those objects from leaking to the others.
 
-import { jobs } from '../../shared/loop/jobs.ts'
+import { jobs } from '../loop/jobs.ts'
 
 /** The mutable parts of an object. */
 interface ObjectSnapshot {

@@ -2,7 +2,7 @@
 // it. So the frames that such a hook receives must have the paths that the program sees.
 
 import { getOrCreate } from '../../../simulator/data/collections.ts'
-import { findCallSite } from '../../shared/describe/call-sites.ts'
+import { findCallSite } from '../describe/call-sites.ts'
 import { findRunningImage, formatStack } from '../emulated-process.ts'
 import { formatFrame, realFrames } from './stacks.ts'
 

@@ -1,5 +1,5 @@
-import { type CallSite, findCallSite } from '../../shared/describe/call-sites.ts'
-import type { ProjectImage } from '../../shared/loader/project-image.ts'
+import { type CallSite, findCallSite } from '../describe/call-sites.ts'
+import type { ProjectImage } from '../loader/project-image.ts'
 
 /** The native frame behind each frame that a program's own stack hook has received. */
 export const realFrames = new WeakMap<NodeJS.CallSite, NodeJS.CallSite>()

@@ -1,5 +1,3 @@
-import { nextTick } from '../../shared/loop/jobs.ts'
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
 import { findNodeByAddress, parsePort, resolveHostname } from '../../shared/sockets/addresses.ts'
 import { toBuffer } from '../../shared/sockets/packets.ts'
 import type { SocketAddress } from '../../shared/sockets/ports.ts'
@@ -9,6 +7,8 @@ import { promisify } from '../builtins/callbacks.ts'
 import { EventEmitter } from '../builtins/events.ts'
 import { currentProcess, unsupported } from '../emulated-process.ts'
 import { handleRef, withHandleRef } from '../loop/handle-ref.ts'
+import { nextTick } from '../loop/jobs.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { getPorts } from './process-ports.ts'
 
 type Data = string | Uint8Array

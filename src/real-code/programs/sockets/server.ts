@@ -1,6 +1,4 @@
 import { captureRejectionSymbol } from 'node:events'
-import { nextTick } from '../../shared/loop/jobs.ts'
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
 import type { Endpoint } from '../../shared/sockets/endpoint.ts'
 import type { SocketAddress } from '../../shared/sockets/ports.ts'
 import {
@@ -13,6 +11,8 @@ import { promisify } from '../builtins/callbacks.ts'
 import { EventEmitter } from '../builtins/events.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { handleRef, withHandleRef } from '../loop/handle-ref.ts'
+import { nextTick } from '../loop/jobs.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 import { getPorts } from './process-ports.ts'
 import { Socket } from './socket.ts'
 

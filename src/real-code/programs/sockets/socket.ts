@@ -1,6 +1,5 @@
 import { isIP, type SetKeepAliveOptions } from 'node:net'
 import { activeSample } from '../../../platform/progress/event-sample.ts'
-import { jobs } from '../../shared/loop/jobs.ts'
 import {
   findNodeByAddress,
   getNodeAddress,
@@ -24,6 +23,7 @@ import { stream } from '../builtins/streams.ts'
 import { timers } from '../builtins/timers.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { handleRef, withHandleRef } from '../loop/handle-ref.ts'
+import { jobs } from '../loop/jobs.ts'
 import type { Task } from '../loop/task-queue.ts'
 import { getPorts } from './process-ports.ts'
 

@@ -1,10 +1,10 @@
 // `Blob` and `File`. The native classes return native promises, which the simulator cannot
 // schedule; these return the emulated `TypedEmulatedPromise`.
 
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
 import { toBuffer } from '../../shared/sockets/packets.ts'
 import { now } from '../builtins/clocks.ts'
 import { toWeb } from '../builtins/streams.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 
 export let getBlobBytes: (blob: Blob) => Buffer
 

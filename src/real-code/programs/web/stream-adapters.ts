@@ -3,9 +3,9 @@
 
 import type { Duplex, Writable } from 'node:stream'
 import type * as WebStreams from 'node:stream/web'
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
 import { getWebStreams, stream, toWebReadable } from '../builtins/streams.ts'
 import { syncsOnClose } from '../files/file-streams.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 
 function toWebWritable(target: Writable): WebStreams.WritableStream {
   const toPromise = (start: (done: (error?: Error | null) => void) => void) =>

@@ -3,7 +3,7 @@
 
 import type * as WebStreams from 'node:stream/web'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
-import { TypedEmulatedPromise } from '../../shared/loop/promise.ts'
+import { TypedEmulatedPromise } from '../loop/promise.ts'
 
 interface PolyfillStream {
   readonly _state: string

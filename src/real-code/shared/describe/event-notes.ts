@@ -1,4 +1,4 @@
-import { type AsyncCalls, formatOrigin, type Origin } from './async-calls.ts'
+import { type AsyncCalls, formatOrigin, type Origin } from '../../programs/describe/async-calls.ts'
 import type { TimerFiring } from './unused-timeouts.ts'
 
 /** Refers to an event. `index`, its position in the run's event log, is set once it has ended. */

@@ -6,7 +6,7 @@ import { gatewayReplies, type Packet, type TcpData } from '../../../simulator/no
 import { isControlPacket } from '../../../simulator/trace/http2-text.ts'
 import { formatRefusal, formatTcpData } from '../../../simulator/trace/packet-text.ts'
 import { findRequestLine, findStatusLine } from '../../../simulator/trace/wire/http.ts'
-import type { Origin } from './async-calls.ts'
+import type { Origin } from '../../programs/describe/async-calls.ts'
 import {
   type CodeSource,
   type ConnectionLog,

@@ -1,8 +1,8 @@
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { NodeInstance } from '../../../simulator/node/instance/node-instance.ts'
 import type { RuntimeEffect } from '../../../simulator/node/runtime-fault-kinds.ts'
+import type { Jobs } from '../../programs/loop/jobs.ts'
 import type { SocketActivity } from '../describe/socket-activity.ts'
-import type { Jobs } from '../loop/jobs.ts'
 
 /** What ports and endpoints need of their owner: an emulated process, or an inline test's node. */
 export interface SocketHost {

@@ -1,4 +1,4 @@
-import { createCodedError } from '../../shared/system-error.ts'
+import { createCodedError } from '../system-error.ts'
 
 /** By the end of Node's code. gRPC and Connect pass these messages on to their callers. */
 const messages = {

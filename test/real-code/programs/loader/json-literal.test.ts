@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { expect, it } from 'vitest'
-import { compileProgramFile } from '../../../../src/real-code/shared/loader/compiler.ts'
-import { runProgram, writeProject, writeTempFile } from '../../programs/inline-programs.ts'
+import { compileProgramFile } from '../../../../src/real-code/programs/loader/compiler.ts'
+import { runProgram, writeProject, writeTempFile } from '../inline-programs.ts'
 
 function compileJson(text: string) {
   const { run, jsonLiteral } = compileProgramFile(writeTempFile(text, 'data.json'))

@@ -1,8 +1,8 @@
 // A `Promise` implementation whose callbacks the simulator schedules.
 
 import { inspect } from 'node:util'
-import { noteDerivedPromise, trackRace } from '../describe/unused-timeouts.ts'
-import { programHooks } from '../program-hooks.ts'
+import { noteDerivedPromise, trackRace } from '../../shared/describe/unused-timeouts.ts'
+import { programHooks } from '../../shared/program-hooks.ts'
 import { type AsyncContext, inheritContext, jobs } from './jobs.ts'
 
 type Handler = (value: unknown) => unknown

@@ -1,9 +1,8 @@
 import type { EventEmitter } from 'node:events'
 import type { Duplex, Stream } from 'node:stream'
-import { type Http2Host, refuseMethods } from '../../shared/http2/host.ts'
-import { createCodedError, createInvalidArgTypeError } from '../../shared/system-error.ts'
-import { token } from '../http/header-fields.ts'
-import type { Done } from '../sockets/socket.ts'
+import { token } from '../../programs/http/header-fields.ts'
+import type { Done } from '../../programs/sockets/socket.ts'
+import { createCodedError, createInvalidArgTypeError } from '../system-error.ts'
 import { createHeaderNameError, createHttp2Error } from './errors.ts'
 import {
   appendHeader,
@@ -12,6 +11,7 @@ import {
   type Headers,
   type HeaderValue,
 } from './headers.ts'
+import { type Http2Host, refuseMethods } from './host.ts'
 import { createSocketView } from './server-request.ts'
 import type { ServerStreamApi } from './stream-classes.ts'
 

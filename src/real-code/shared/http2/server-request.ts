@@ -1,6 +1,6 @@
 import type { Duplex, Readable } from 'node:stream'
-import type { Http2Host } from '../../shared/http2/host.ts'
 import type { Headers } from './headers.ts'
+import type { Http2Host } from './host.ts'
 import { incompleteStreams } from './stream.ts'
 import { highWaterMark, type ServerStreamApi } from './stream-classes.ts'
 

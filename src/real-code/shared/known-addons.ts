@@ -1,5 +1,5 @@
-import { findPackage } from '../../../platform/compiler/files.ts'
-import { randomBytes } from '../crypto/random.ts'
+import { findPackage } from '../../platform/compiler/files.ts'
+import { randomBytes } from '../programs/crypto/random.ts'
 
 export interface AddonRules {
   /** Whether its results are known to depend only on the arguments. Otherwise that is checked. */

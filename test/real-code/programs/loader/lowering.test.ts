@@ -1,11 +1,6 @@
 import { expect, it } from 'vitest'
 import { scenario, seconds } from '../../../../src/engine.ts'
-import {
-  inlineProgram,
-  runAndGetOutput,
-  runProgram,
-  writeTempFile,
-} from '../../programs/inline-programs.ts'
+import { inlineProgram, runAndGetOutput, runProgram, writeTempFile } from '../inline-programs.ts'
 
 function runTwice(code: string): string[][] {
   const world = scenario({ title: 'One', nodes: { n1: inlineProgram(code) }, until: seconds(1) })

@@ -2,10 +2,10 @@
 
 import type { Duplex } from 'node:stream'
 import { errorCodes } from '../../../simulator/trace/wire/http2.ts'
-import { type Http2Host, refuseMethods } from '../../shared/http2/host.ts'
-import type { Done } from '../sockets/socket.ts'
+import type { Done } from '../../programs/sockets/socket.ts'
 import { createHttp2Error } from './errors.ts'
 import { copyHeaders, type Headers, toFields } from './headers.ts'
+import { type Http2Host, refuseMethods } from './host.ts'
 import { type Chunk, Stream, type StreamOwner } from './stream.ts'
 
 export interface StreamOptions {

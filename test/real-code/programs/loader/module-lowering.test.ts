@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { runProgram, writeProject } from '../../programs/inline-programs.ts'
+import { runProgram, writeProject } from '../inline-programs.ts'
 
 /** Runs `main.mjs` as an installed package, and expects what the compiler's output prints. */
 function runBothWays(files: Record<string, string>) {
@@ -25,8 +25,8 @@ it('installed modules link as compiled ones do, and as in Node', () => {
     'main.mjs': `console.log('main')
       import later, { count, add, self, Map, a } from './values.mjs'
       import * as all from './all.mjs'
-      import script, { named } from '../../programs/loader/script.cjs'
-      import Class from '../../programs/loader/cycle.mjs'
+      import script, { named } from './script.cjs'
+      import Class from './cycle.mjs'
       const before = count
       add()
       console.log(before, { count }, all.count, self(), self\`\`, self?.(), new Map().own, await later())
@@ -34,7 +34,7 @@ it('installed modules link as compiled ones do, and as in Node', () => {
       function shadow(given = a) { var a = 'var'; return given + a }
       { function a() {} }
       switch (a) { case 1: let a = 'case'; console.log(a, shadow()) }
-      const pending = import('../../programs/loader/late.mjs')
+      const pending = import('./late.mjs')
       console.log('before late', import.meta.url.endsWith('main.mjs'), this)
       console.log((await pending).default)`,
     'values.mjs': `export let count = 0
@@ -45,14 +45,14 @@ it('installed modules link as compiled ones do, and as in Node', () => {
       export default async function () { return await 'later' }`,
     'all.mjs': `export * from './values.mjs'; export * as inner from './values.mjs'
       export { a as 'a b' } from './values.mjs'
-      import { named } from '../../programs/loader/script.cjs'
-      export { named as default }; export * from '../../programs/loader/script.cjs'`,
+      import { named } from './script.cjs'
+      export { named as default }; export * from './script.cjs'`,
     'script.cjs': `console.log('script'); exports.named = 7`,
     'cycle.mjs': `import { early } from './back.mjs'
       export function hoisted() { return 'hoisted' }
       export default class { static early = early }
       [1].map(String)`,
-    'back.mjs': `import { hoisted } from '../../programs/loader/cycle.mjs'; export const early = hoisted()`,
+    'back.mjs': `import { hoisted } from './cycle.mjs'; export const early = hoisted()`,
     'late.mjs': `console.log('late'); for await (const x of [1]); export default (1, 2) // the end`,
   })
   const real = execFileSync(process.execPath, [main], { encoding: 'utf8', env: {} })

@@ -4,10 +4,10 @@ import { captureRejectionSymbol, type EventEmitter } from 'node:events'
 import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { errorCodes } from '../../../simulator/trace/wire/http2.ts'
-import { type Http2Host, refuseMethods } from '../../shared/http2/host.ts'
-import { toLatin1 } from '../../shared/sockets/packets.ts'
+import { toLatin1 } from '../sockets/packets.ts'
 import { createHttp2Error } from './errors.ts'
 import { copyHeaders, type Headers } from './headers.ts'
+import { type Http2Host, refuseMethods } from './host.ts'
 import {
   type PingCallback,
   pingLength,

@@ -1,5 +1,5 @@
 import type { EventEmitter } from 'node:events'
-import type { Http2Host } from '../../shared/http2/host.ts'
+import type { Http2Host } from './host.ts'
 
 interface Activity {
   isWriteAdvancing(): boolean

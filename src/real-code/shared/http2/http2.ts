@@ -4,16 +4,16 @@
 import { captureRejectionSymbol, type EventEmitter } from 'node:events'
 import type { Server, Socket } from 'node:net'
 import { promisify } from 'node:util'
-import type { Http2Host } from '../../shared/http2/host.ts'
-import type { SocketOptions } from '../../shared/sockets/socket-options.ts'
-import { connectSecurely } from '../../shared/sockets/tls.ts'
 import {
   failResponse,
   INTERNAL_SERVER_ERROR,
   type PendingResponse,
 } from '../http/rejected-request.ts'
+import type { SocketOptions } from '../sockets/socket-options.ts'
+import { connectSecurely } from '../sockets/tls.ts'
 import { createHttp2Error } from './errors.ts'
 import type { Headers } from './headers.ts'
+import type { Http2Host } from './host.ts'
 import { defineRequest, type RequestClass } from './server-request.ts'
 import { defineResponse, type ResponseClass } from './server-response.ts'
 import type { SessionOptions } from './session.ts'

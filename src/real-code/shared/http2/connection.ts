@@ -19,12 +19,12 @@ import {
   writeFrame,
 } from '../../../simulator/trace/wire/http2.ts'
 import { readUnsigned, writeUnsigned } from '../../../simulator/trace/wire/integers.ts'
-import { type Http2Host, runAfterJobs } from '../../shared/http2/host.ts'
-import type { Endpoint } from '../../shared/sockets/endpoint.ts'
-import { toLatin1 } from '../../shared/sockets/packets.ts'
+import type { Endpoint } from '../sockets/endpoint.ts'
+import { toLatin1 } from '../sockets/packets.ts'
 import { createHttp2Error } from './errors.ts'
 import { FrameParser } from './frame-parser.ts'
 import { isWellFormedRequest } from './headers.ts'
+import { type Http2Host, runAfterJobs } from './host.ts'
 import { applySettings, defaultSettings, type Settings, writeSettings } from './settings.ts'
 import { StreamState } from './stream-state.ts'
 

@@ -5,6 +5,8 @@
 import { increment, sortBy } from '../../../simulator/data/collections.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Wait } from '../../../simulator/node/event-describer.ts'
+import type { CodeSource, SourceTracker } from '../../shared/describe/connection-log.ts'
+import { noteSettlement } from '../../shared/describe/unused-timeouts.ts'
 import type { ProjectImage } from '../loader/project-image.ts'
 import type { Coroutine } from '../loop/coroutines.ts'
 import { jobs } from '../loop/jobs.ts'
@@ -17,8 +19,6 @@ import {
   formatCallSite,
   readCodeAt,
 } from './call-sites.ts'
-import type { CodeSource, SourceTracker } from './connection-log.ts'
-import { noteSettlement } from './unused-timeouts.ts'
 
 /** One call of an async function. */
 export interface AsyncCall {

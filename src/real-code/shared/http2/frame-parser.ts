@@ -7,8 +7,8 @@ import {
   startsWithSettings,
 } from '../../../simulator/trace/wire/http2.ts'
 import { UnreadBytes } from '../../../simulator/trace/wire/unread-bytes.ts'
-import { type Http2Host, runAfterJobs } from '../../shared/http2/host.ts'
 import { createHttp2Error } from './errors.ts'
+import { type Http2Host, runAfterJobs } from './host.ts'
 
 interface FrameListener {
   /** Returns the further steps of handling the frame. */
