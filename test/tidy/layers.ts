@@ -155,6 +155,11 @@ const forbiddenImports: readonly (readonly [RegExp, RegExp, string])[] = [
   [/^protocols\/problems/, /^simulator\/simulation$/, 'problems run outside the simulator too'],
   [/^(search|failures)/, /^protocols$/, 'searches know no shipped protocol'],
   [/^entries$/, /^(search|failures)/, 'an entry point for a protocol loads no search'],
+  [
+    /^real-code\/(inline|databases|external)/,
+    /^real-code\/programs$/,
+    'what another runtime needs of programs belongs in real-code/shared',
+  ],
 ]
 
 /** The only files that may import the catalogue. */
@@ -176,7 +181,7 @@ const enginePackages = ['seedrandom', 'immer', '@noble/hashes']
 const outerPackages: Readonly<Record<string, readonly string[]>> = {
   'platform/corpus': ['@exodus/bytes'],
   'platform/compiler': ['import-meta-resolve', 'typescript-6'],
-  'real-code/shared': ['rolldown'],
+  'real-code/programs': ['rolldown'],
   'front-ends/testing': ['fast-check', 'vitest'],
   'platform/runner': ['ioredis', 'rolldown', 'tinypool'],
   'front-ends/learn/answers': ['typescript-6'],

@@ -119,6 +119,17 @@ describe('the layer rule', () => {
   })
 
   it.each([
+    ['src/real-code/inline/sockets/http2.ts', '../../programs/http2/program-http2.ts'],
+    ['src/real-code/inline/programs/body-programs.ts', '../../programs/emulated-process.ts'],
+    ['src/real-code/databases/databases.ts', '../programs/sockets/socket.ts'],
+    ['src/real-code/external/child.ts', '../programs/sockets/socket.ts'],
+  ])('rejects %s importing %s from programs', (path, specifier) => {
+    expect(layers(path, specifier)).toEqual([
+      expect.stringContaining('belongs in real-code/shared'),
+    ])
+  })
+
+  it.each([
     ['src/simulator/network/link.ts', '../storage/disk.ts'],
     ['src/protocols/problems/workloads/bank.ts', '../../raft.ts'],
     ['src/front-ends/cli/main.ts', '../testing/vitest.ts'],

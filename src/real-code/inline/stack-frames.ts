@@ -1,12 +1,12 @@
 // Finds the user's own frames in stack traces.
 
+import { reportedFiles } from '../../platform/reported-files.ts'
 import {
   deepStackLimit,
   findUserFrames,
   parseFrames,
   toFramePath,
 } from '../../simulator/kernel/stack-frames.ts'
-import { reportedFiles } from '../programs/describe/call-sites.ts'
 
 /** For polling loops, in which a deep stack trace costs far more than an iteration. */
 const shallowStackLimit = 14

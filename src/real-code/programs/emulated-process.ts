@@ -476,7 +476,7 @@ export class EmulatedProcess implements JobOwner {
     this.onEnd = null
     if (exitReason.by !== 'refusal' && exitReason.by !== 'loop') onEnd?.()
     if ('error' in exitReason && exitReason.error instanceof Error && !this.hasExited) {
-      const asyncFrames = this.describer?.notes.calls?.getAsyncFrames(exitReason.error)
+      const asyncFrames = this.describer?.calls?.getAsyncFrames(exitReason.error)
       restoreRealPaths(this.launch.image, exitReason.error, asyncFrames)
       this.boundary?.values.restoreStack(exitReason.error)
     }

@@ -1,5 +1,4 @@
 import { findPackage } from '../../platform/compiler/files.ts'
-import { randomBytes } from '../programs/crypto/random.ts'
 
 export interface AddonRules {
   /** Whether its results are known to depend only on the arguments. Otherwise that is checked. */
@@ -7,7 +6,7 @@ export interface AddonRules {
   /** Whether programs must do without it. They cannot pass native objects, and copy each call. */
   readonly isInlineOnly?: boolean
   /** Adds to a call's arguments the random values that the addon would draw itself. */
-  seedArguments?(functionName: string, args: unknown[]): void
+  seedArguments?(functionName: string, args: unknown[], randomBytes: (size: number) => Buffer): void
 }
 
 const SALT_BYTES = 16
@@ -34,7 +33,7 @@ export const knownAddons: ReadonlyMap<string, AddonRules> = new Map<string, Addo
   [
     '@node-rs/argon2',
     {
-      seedArguments(functionName, args) {
+      seedArguments(functionName, args, randomBytes) {
         if (!functionName.startsWith('hash')) return
         const options = args[1] as { readonly salt?: unknown } | undefined
         args[1] = { ...options, salt: options?.salt ?? randomBytes(SALT_BYTES) }
@@ -44,7 +43,7 @@ export const knownAddons: ReadonlyMap<string, AddonRules> = new Map<string, Addo
   [
     '@node-rs/bcrypt',
     {
-      seedArguments(functionName, args) {
+      seedArguments(functionName, args, randomBytes) {
         if (functionName.startsWith('hash')) args[2] ??= randomBytes(SALT_BYTES)
       },
     },

@@ -4,8 +4,8 @@ import { listStepLocations, splitLocation } from '../../../failures/explain/step
 import { toExplainedFailure } from '../../../failures/recording/explained-failure.ts'
 import type { Recording } from '../../../failures/recording/recording.ts'
 import type { ExplainedFailure } from '../../../failures/recording/report-origin.ts'
-import { reportedFiles } from '../../../real-code/programs/describe/call-sites.ts'
 import { findThrowingFrame } from '../../../simulator/trace/violation-text.ts'
+import { reportedFiles } from '../../reported-files.ts'
 import { readPlantedBug, readSourceExcerpts } from './source-excerpts.ts'
 
 /**

@@ -17,6 +17,7 @@ import { THREAD_POOL_LATENCY } from '../../shared/machine.ts'
 import { toBuffer } from '../../shared/sockets/packets.ts'
 import { createCodedError } from '../../shared/system-error.ts'
 import type { Callback } from '../builtins/callbacks.ts'
+import { randomBytes } from '../crypto/random.ts'
 import { currentProcess } from '../emulated-process.ts'
 import type { SourceFile } from '../loader/project-image.ts'
 import { TypedEmulatedPromise } from '../loop/promise.ts'
@@ -95,7 +96,7 @@ class Addon {
 
   private call(name: string, args: unknown[]): unknown {
     const callback = typeof args.at(-1) === 'function' ? (args.pop() as Callback) : null
-    this.rules.seedArguments?.(name, args)
+    this.rules.seedArguments?.(name, args, randomBytes)
     const result = this.getResult({
       ...this.location,
       call: { name, args, hasCallback: callback !== null },

@@ -1,7 +1,8 @@
 // `AsyncLocalStorage` and `AsyncResource`. The emulated event loop keeps their current values in
 // `jobs.context`, and restores them for each callback.
 
-import { type AsyncContext, jobs } from '../loop/jobs.ts'
+import type { AsyncContext } from '../../shared/sockets/socket-host.ts'
+import { jobs } from '../loop/jobs.ts'
 import type { AnyFunction } from './callbacks.ts'
 
 function runInContext(

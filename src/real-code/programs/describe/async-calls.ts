@@ -6,55 +6,22 @@ import { increment, sortBy } from '../../../simulator/data/collections.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Wait } from '../../../simulator/node/event-describer.ts'
 import type { CodeSource, SourceTracker } from '../../shared/describe/connection-log.ts'
+import {
+  type AsyncCall,
+  type CallContext,
+  type CallSite,
+  type Creation,
+  findOwnCall,
+  formatCall,
+  formatCallSite,
+  type Origin,
+} from '../../shared/describe/origin.ts'
 import { noteSettlement } from '../../shared/describe/unused-timeouts.ts'
 import type { ProjectImage } from '../loader/project-image.ts'
 import type { Coroutine } from '../loop/coroutines.ts'
 import { jobs } from '../loop/jobs.ts'
 import { EmulatedPromise } from '../loop/promise.ts'
-import {
-  type CallSite,
-  captureCallSites,
-  captureStack,
-  findCallSites,
-  formatCallSite,
-  readCodeAt,
-} from './call-sites.ts'
-
-/** One call of an async function. */
-export interface AsyncCall {
-  readonly name: string
-  readonly caller: AsyncCall | undefined
-  readonly creation: Creation
-  /** Its latest `await` and the time of it; `null` before the first, and in a package's code. */
-  waiting: { readonly site: CallSite; readonly since: Micros; readonly event: object } | null
-  /** Counts the calls of its function from 1; 0 until it awaits. */
-  number: number
-  /** Whether another call of its function was in progress at the same time. */
-  isConcurrent: boolean
-}
-
-/** What the async context holds. */
-interface CallContext {
-  readonly call: AsyncCall | undefined
-  /** The line of the user's code that started the current chain of callbacks. */
-  readonly site: CallSite | undefined
-  /** Whether the chain began with an event of a connection that the program has opened. */
-  readonly isFromConnection?: boolean
-}
-
-/** The stack and the context in which a call began, or a promise was created. */
-interface Creation {
-  readonly frames: readonly NodeJS.CallSite[]
-  readonly context: CallContext | undefined
-  /** The latest `await` of the context's call, at that time. */
-  readonly awaitSite: CallSite | undefined
-}
-
-/** Where an action of a program comes from. */
-export interface Origin extends CallContext {
-  /** The package code that performed the action; absent if the user's code did. */
-  readonly packageSite: CallSite | undefined
-}
+import { captureCallSites, captureStack, findCallSites, readCodeAt } from './call-sites.ts'
 
 /** Enough to reach a function's caller below the runtime's own frames. */
 const callerFramesMax = 10
@@ -266,33 +233,4 @@ export class AsyncCalls implements SourceTracker {
   private setCallContext(callContext: CallContext | undefined): void {
     jobs.context = new Map(jobs.context).set(this.contextKey, callContext)
   }
-}
-
-/** Formats an origin: `lock.js:7 in worker#2, via proper-lockfile/lockfile.js:29`. */
-export function formatOrigin(origin: Origin): string {
-  const { site, packageSite } = origin
-  const name = nameConcurrentCall(origin)
-  const inCall = name === undefined ? '' : ` in ${name}`
-  const locations = [
-    site && formatCallSite(site) + inCall,
-    packageSite && formatCallSite(packageSite),
-  ]
-  return locations.filter(Boolean).join(', via ')
-}
-
-/** Names the user's call behind an action, such as `worker#2`, if others ran at the same time. */
-export function nameConcurrentCall({ call }: Origin): string | undefined {
-  const ownCall = findOwnCall(call)
-  return ownCall?.isConcurrent ? formatCall(ownCall) : undefined
-}
-
-function formatCall({ name, number, isConcurrent }: AsyncCall): string {
-  return isConcurrent ? `${name || 'call'}#${number}` : name
-}
-
-/** Returns the innermost call of a function in the user's code. */
-function findOwnCall(innermost: AsyncCall | undefined): AsyncCall | undefined {
-  let call = innermost
-  while (call?.waiting === null) call = call.caller
-  return call
 }

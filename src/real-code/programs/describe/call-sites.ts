@@ -3,18 +3,9 @@
 import { findPackage, isInstalled } from '../../../platform/compiler/files.ts'
 import { captureFrames } from '../../../platform/corpus/caller.ts'
 import { shorten } from '../../../simulator/data/format.ts'
-import { formatLocation } from '../../../simulator/kernel/stack-frames.ts'
-import type { ProjectImage, SourceFile } from '../loader/project-image.ts'
+import { type CallSite, formatCallSite } from '../../shared/describe/origin.ts'
+import type { ProjectImage } from '../loader/project-image.ts'
 import { readRealFile } from '../real-files.ts'
-
-/** A position in a program's source. Lines and columns count from 1. */
-export interface CallSite {
-  readonly source: SourceFile
-  readonly line: number
-  readonly column: number
-  /** Whether the file is the user's own, as opposed to an installed package's. */
-  readonly isOwn: boolean
-}
 
 /** Deep enough to reach the user's code below a framework's middleware. */
 const FRAMES_MAX = 50
@@ -40,15 +31,6 @@ export function findCallSite(image: ProjectImage, frame: NodeJS.CallSite): CallS
   if (source === undefined) return undefined
   const generated = { line: frame.getLineNumber() ?? 1, column: frame.getColumnNumber() ?? 1 }
   return { source, ...source.compiled.findSource(generated), isOwn: !isInstalled(source.path) }
-}
-
-/** The paths of the user's files that reports have named. The viewer shows excerpts of them. */
-export const reportedFiles = new Set<string>()
-
-/** Formats a site as `store.js:31`, or with its package as `steno/lib/index.js:70`. */
-export function formatCallSite({ source, line, isOwn }: CallSite): string {
-  if (isOwn) reportedFiles.add(source.path)
-  return formatLocation(source.virtualPath, line)
 }
 
 /** Returns sentences that name the code which is calling the runtime, for an error message. */

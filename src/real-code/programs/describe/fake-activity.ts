@@ -1,6 +1,6 @@
 import type { EventNotes } from '../../shared/describe/event-notes.ts'
+import type { Origin } from '../../shared/describe/origin.ts'
 import type { CallActivity } from '../../shared/fakes/boundary.ts'
-import type { Origin } from './async-calls.ts'
 
 /** Adds a program's calls of fakes to the descriptions of its events. */
 export class FakeActivity implements CallActivity {

@@ -1,6 +1,6 @@
 import type { Action } from '../../shared/describe/event-notes.ts'
+import type { Origin } from '../../shared/describe/origin.ts'
 import type { ContentChange, Inode } from '../files/inode.ts'
-import type { Origin } from './async-calls.ts'
 import {
   formatContents,
   formatData,

@@ -21,6 +21,7 @@ import {
   type EventRef,
   formatAction,
 } from '../../shared/describe/event-notes.ts'
+import { formatCallSite, nameConcurrentCall, type Origin } from '../../shared/describe/origin.ts'
 import {
   describeSocketTimeout,
   formatData,
@@ -30,8 +31,7 @@ import { TimerActivity, type TimerEnding } from '../../shared/describe/timer-act
 import { formatFiredTimer } from '../../shared/describe/timer-text.ts'
 import { beginFiring, endFiring } from '../../shared/describe/unused-timeouts.ts'
 import type { ProjectImage } from '../loader/project-image.ts'
-import { AsyncCalls, nameConcurrentCall, type Origin } from './async-calls.ts'
-import { formatCallSite } from './call-sites.ts'
+import { AsyncCalls } from './async-calls.ts'
 import { FakeActivity } from './fake-activity.ts'
 import { FileActivity } from './file-activity.ts'
 import { IdlePolls } from './idle-polls.ts'
@@ -69,6 +69,8 @@ export class ProgramDescriber implements EventDescriber {
   readonly fakes = new FakeActivity(this.notes)
   readonly files: FileActivity
   readonly sockets: SocketActivity
+  /** The async calls of the node's latest process. */
+  calls: AsyncCalls | null = null
   private readonly instance: NodeInstance
   /** The code that first called `lightcone/probe` in this event, for example to expose state. */
   private probeOrigin: Origin | undefined
@@ -86,7 +88,7 @@ export class ProgramDescriber implements EventDescriber {
     this.files = new FileActivity(this.notes, () =>
       Math.max(instance.busyUntil, instance.environment.now),
     )
-    this.sockets = new SocketActivity(this.notes, instance, () => this.notes.calls!)
+    this.sockets = new SocketActivity(this.notes, instance, () => this.calls!)
   }
 
   /** Starts to track the async calls of a new process. */
@@ -94,11 +96,12 @@ export class ProgramDescriber implements EventDescriber {
     this.forgetProcess()
     this.isRunning = true
     this.timers.push(new TimerActivity(() => this.instance.environment.now))
-    this.notes.calls = new AsyncCalls(image, () => ({
+    this.calls = new AsyncCalls(image, () => ({
       since: this.instance.environment.now,
       event: this.notes.current,
     }))
-    return this.notes.calls
+    this.notes.origins = this.calls
+    return this.calls
   }
 
   /** Adds no text, because the trace already records the exit. */
@@ -226,7 +229,7 @@ export class ProgramDescriber implements EventDescriber {
   listPending(): Wait[] {
     if (!this.isRunning) return []
     return [
-      ...(this.notes.calls?.listPendingAwaits() ?? []),
+      ...(this.calls?.listPendingAwaits() ?? []),
       ...[...this.sockets.listUnanswered(), ...this.files.listInProgress()].map((text) => ({
         text,
       })),
@@ -260,7 +263,7 @@ export class ProgramDescriber implements EventDescriber {
 
   /** Lists the events that began a stuck `await`, and the first anomaly since. */
   private listUnresolvedEvents(): (EventRef | undefined)[] {
-    const start = this.notes.calls?.findStuckAwait() as EventRef | undefined
+    const start = this.calls?.findStuckAwait() as EventRef | undefined
     if (start === undefined || !this.instance.up) return []
     return [start, this.anomalies.find(({ index }) => index >= start.index)]
   }

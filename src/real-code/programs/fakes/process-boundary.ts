@@ -10,11 +10,11 @@ import type { NodeInstance } from '../../../simulator/node/instance/node-instanc
 import { isThenable } from '../../../simulator/node/step.ts'
 import type { SimulatedEnvironment } from '../../../simulator/simulation/loop/simulated-environment.ts'
 import type { Boundary, CreateFakeCaller, FakeCaller } from '../../shared/fakes/boundary.ts'
+import type { AsyncContext } from '../../shared/sockets/socket-host.ts'
 import { captureCallSites } from '../describe/call-sites.ts'
 import type { FakeActivity } from '../describe/fake-activity.ts'
 import { currentProcess, type EmulatedProcess } from '../emulated-process.ts'
 import type { Volume } from '../files/volume.ts'
-import type { AsyncContext } from '../loop/jobs.ts'
 import { createPendingPromise, rejectWith, resolveWith, whenSettled } from '../loop/promise.ts'
 import { ValueConverter } from './value-converter.ts'
 

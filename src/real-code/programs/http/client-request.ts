@@ -1,4 +1,5 @@
 import { urlToHttpOptions } from 'node:url'
+import { token } from '../../shared/http/token.ts'
 import {
   createAbortError,
   createCodedError,
@@ -16,7 +17,7 @@ import {
   type SocketCallback,
   socketTimeout,
 } from './agent.ts'
-import { memoize, token } from './header-fields.ts'
+import { memoize } from './header-fields.ts'
 import { applyHead, completeMessage, IncomingMessage } from './incoming-message.ts'
 import type { HeadersInput } from './outgoing-headers.ts'
 import { closeMessage, OutgoingMessage } from './outgoing-message.ts'

@@ -2,8 +2,8 @@
 // because creating a native `Headers` costs more than simulating a request.
 
 import { withoutDeterminismGuard } from '../../../simulator/simulation/determinism-guard.ts'
+import { token } from '../../shared/http/token.ts'
 import { share } from '../realm/patches.ts'
-import { token } from './header-fields.ts'
 
 export type HeaderPair = [name: string, value: string]
 export type HeadersInit = ConstructorParameters<typeof Headers>[0]

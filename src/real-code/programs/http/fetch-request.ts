@@ -1,5 +1,6 @@
 // `Request` of the Fetch API. The native class cannot be used, because it returns native promises.
 
+import { token } from '../../shared/http/token.ts'
 import {
   Body,
   completeMessageClass,
@@ -8,7 +9,6 @@ import {
   type Message,
 } from './fetch-body.ts'
 import { HeaderList, type HeadersInit } from './fetch-headers.ts'
-import { token } from './header-fields.ts'
 
 /** The options that a request only stores. */
 const DEFAULT_SETTINGS = {

@@ -1,3 +1,5 @@
+import { token } from '../../shared/http/token.ts'
+
 export type HeadersByName = Record<string, string | string[] | undefined>
 
 /**
@@ -18,9 +20,6 @@ export interface HeaderFields {
   /** Whether the message asks for a protocol upgrade. */
   readonly upgrades: boolean
 }
-
-/** Matches a valid method or header name (RFC 9110 §5.6.2). */
-export const token = /^[\w!#$%&'*+.^`|~-]+$/
 
 /** Node.js keeps only the first occurrence of these headers. */
 const SINGLE_VALUE_HEADERS =

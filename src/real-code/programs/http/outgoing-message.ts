@@ -1,7 +1,8 @@
 import { fromLatin1, toLatin1 } from '../../shared/sockets/packets.ts'
+import type { Done } from '../../shared/sockets/socket-options.ts'
 import { createCodedError, createInvalidArgTypeError } from '../../shared/system-error.ts'
 import { nextTick } from '../loop/jobs.ts'
-import { type Done, Socket } from '../sockets/socket.ts'
+import { Socket } from '../sockets/socket.ts'
 import { formatHeaderLines, type HeaderValue, OutgoingHeaders } from './outgoing-headers.ts'
 
 const highWaterMark = 65_536

@@ -3,9 +3,7 @@
 import { activeSample } from '../../../platform/progress/event-sample.ts'
 import type { NodeInstance } from '../../../simulator/node/instance/node-instance.ts'
 import type { ContinuationCounter } from '../../shared/loop/continuation-counter.ts'
-
-/** The values of all `AsyncLocalStorage` instances for some code. Immutable. */
-export type AsyncContext = ReadonlyMap<object, unknown> | null
+import type { AsyncContext } from '../../shared/sockets/socket-host.ts'
 
 interface Job {
   readonly run: (argument: never) => void

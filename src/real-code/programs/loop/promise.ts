@@ -3,7 +3,8 @@
 import { inspect } from 'node:util'
 import { noteDerivedPromise, trackRace } from '../../shared/describe/unused-timeouts.ts'
 import { programHooks } from '../../shared/program-hooks.ts'
-import { type AsyncContext, inheritContext, jobs } from './jobs.ts'
+import type { AsyncContext } from '../../shared/sockets/socket-host.ts'
+import { inheritContext, jobs } from './jobs.ts'
 
 type Handler = (value: unknown) => unknown
 type Executor = (resolve: Handler, reject: Handler) => void

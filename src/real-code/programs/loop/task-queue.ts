@@ -1,5 +1,5 @@
 import type { Micros } from '../../../simulator/kernel/time.ts'
-import type { AsyncContext } from './jobs.ts'
+import type { AsyncContext } from '../../shared/sockets/socket-host.ts'
 
 /** The node timer names under which tasks appear in the trace. */
 export const taskKinds = ['timer', 'immediate', 'disk', 'system'] as const

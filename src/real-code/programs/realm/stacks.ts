@@ -1,4 +1,5 @@
-import { type CallSite, findCallSite } from '../describe/call-sites.ts'
+import type { CallSite } from '../../shared/describe/origin.ts'
+import { findCallSite } from '../describe/call-sites.ts'
 import type { ProjectImage } from '../loader/project-image.ts'
 
 /** The native frame behind each frame that a program's own stack hook has received. */

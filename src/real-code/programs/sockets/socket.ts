@@ -12,6 +12,7 @@ import { noteUnknownHost } from '../../shared/sockets/host-usage.ts'
 import { fromLatin1, toLatin1 } from '../../shared/sockets/packets.ts'
 import type { SocketAddress } from '../../shared/sockets/ports.ts'
 import {
+  type Done,
   parseSocketArgs,
   readIntoBuffer,
   type SocketOptions,
@@ -26,8 +27,6 @@ import { handleRef, withHandleRef } from '../loop/handle-ref.ts'
 import { jobs } from '../loop/jobs.ts'
 import type { Task } from '../loop/task-queue.ts'
 import { getPorts } from './process-ports.ts'
-
-export type Done = (error?: Error | null) => void
 
 type WritableState = Readonly<Record<'length' | 'corked' | 'highWaterMark', number>>
 

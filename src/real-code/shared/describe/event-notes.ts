@@ -1,4 +1,4 @@
-import { type AsyncCalls, formatOrigin, type Origin } from '../../programs/describe/async-calls.ts'
+import { formatOrigin, type Origin } from './origin.ts'
 import type { TimerFiring } from './unused-timeouts.ts'
 
 /** Refers to an event. `index`, its position in the run's event log, is set once it has ended. */
@@ -33,8 +33,8 @@ export function formatAction({ text, origin }: Action): string {
 
 /** Collects what happens during one event of a node that runs a Node.js program. */
 export class EventNotes {
-  /** The async calls of the node's latest process. */
-  calls: AsyncCalls | null = null
+  /** Knows which code of the node's latest process is running. */
+  origins: { captureOrigin(isBlocking: boolean): Origin } | null = null
   /** What woke the program, such as a request or a finished `fs` call. */
   causes: Action[] = []
   /** What the program did in response. */
@@ -51,7 +51,7 @@ export class EventNotes {
   current: EventRef = { index: -1 }
 
   captureOrigin(isBlocking = false): Origin | undefined {
-    return this.calls?.captureOrigin(isBlocking)
+    return this.origins?.captureOrigin(isBlocking)
   }
 
   /** @param isNotable false for a cause that matters only through its effects, such as a handshake */

@@ -6,7 +6,6 @@ import { gatewayReplies, type Packet, type TcpData } from '../../../simulator/no
 import { isControlPacket } from '../../../simulator/trace/http2-text.ts'
 import { formatRefusal, formatTcpData } from '../../../simulator/trace/packet-text.ts'
 import { findRequestLine, findStatusLine } from '../../../simulator/trace/wire/http.ts'
-import type { Origin } from '../../programs/describe/async-calls.ts'
 import {
   type CodeSource,
   type ConnectionLog,
@@ -14,6 +13,7 @@ import {
   type SourceTracker,
 } from './connection-log.ts'
 import type { EventNotes } from './event-notes.ts'
+import type { Origin } from './origin.ts'
 
 const redisPort = 6379
 

@@ -2,7 +2,7 @@
 
 import type { AnyMessage } from '../../../simulator/node/context.ts'
 import type { NodeInstance } from '../../../simulator/node/instance/node-instance.ts'
-import type { AsyncContext } from '../../programs/loop/jobs.ts'
+import type { AsyncContext } from '../sockets/socket-host.ts'
 
 /** Runs code of the other side. */
 export type Cross = (work: () => unknown) => unknown

@@ -1,5 +1,5 @@
 import { type Field, findField } from '../../../simulator/trace/wire/http2.ts'
-import { token } from '../../programs/http/header-fields.ts'
+import { token } from '../http/token.ts'
 import { createHeaderNameError, createHttp2Error } from './errors.ts'
 
 export type HeaderValue = string | number | readonly (string | number)[] | undefined

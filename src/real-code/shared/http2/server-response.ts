@@ -1,7 +1,7 @@
 import type { EventEmitter } from 'node:events'
 import type { Duplex, Stream } from 'node:stream'
-import { token } from '../../programs/http/header-fields.ts'
-import type { Done } from '../../programs/sockets/socket.ts'
+import { token } from '../http/token.ts'
+import type { Done } from '../sockets/socket-options.ts'
 import { createCodedError, createInvalidArgTypeError } from '../system-error.ts'
 import { createHeaderNameError, createHttp2Error } from './errors.ts'
 import {

@@ -2,7 +2,7 @@
 
 import type { Duplex } from 'node:stream'
 import { errorCodes } from '../../../simulator/trace/wire/http2.ts'
-import type { Done } from '../../programs/sockets/socket.ts'
+import type { Done } from '../sockets/socket-options.ts'
 import { createHttp2Error } from './errors.ts'
 import { copyHeaders, type Headers, toFields } from './headers.ts'
 import { type Http2Host, refuseMethods } from './host.ts'

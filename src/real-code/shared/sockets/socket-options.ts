@@ -3,6 +3,9 @@ import type { Duplex, DuplexOptions } from 'node:stream'
 import { createCodedError } from '../system-error.ts'
 import { parsePort } from './addresses.ts'
 
+/** The callback of a write, or of another operation of a stream. */
+export type Done = (error?: Error | null) => void
+
 /** The option `onread`: a reusable buffer, and a callback that returns false to pause reading. */
 interface OnRead {
   readonly buffer: Uint8Array | (() => Uint8Array)

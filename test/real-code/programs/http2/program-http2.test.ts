@@ -1,7 +1,7 @@
 import http2 from 'node:http2'
 import { expect, it } from 'vitest'
 import { scenario, seconds } from '../../../../src/engine.ts'
-import { inlineProgram, runAndGetOutput } from '../../programs/inline-programs.ts'
+import { inlineProgram, runAndGetOutput } from '../inline-programs.ts'
 
 // `http2.node.mjs` compares the behaviour of a program with that of Node.js.
 
