@@ -2,6 +2,7 @@
 
 import type { SummaryStep } from '../../failures/explain/summary/row.ts'
 import type { FailureRecord } from '../../failures/replay/failure-record.ts'
+import { findCurrentTest } from '../../platform/corpus/current-test.ts'
 import { replayVariable, stepVariable } from '../../platform/corpus/inline-failure.ts'
 import { formatPath, projectFolder } from '../../platform/corpus/project.ts'
 import { writeReplayFile } from '../../platform/corpus/replay-argument.ts'
@@ -21,7 +22,6 @@ import {
   suggestStep,
 } from '../../platform/runner/debugger/step-request.ts'
 import { toOperand } from '../../platform/shell-command.ts'
-import { findCurrentTest } from './current-test.ts'
 
 interface CommandOptions {
   /** The shrunk failure, if the test by itself might report other steps next time. */

@@ -6,6 +6,7 @@ import { basename, dirname } from 'node:path'
 import timerPromises from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { libraryRequire } from '../../../platform/compiler/files.ts'
+import { type CurrentTest, setTestFinder } from '../../../platform/corpus/current-test.ts'
 import { realms } from '../../../platform/corpus/region/region.ts'
 import {
   closeFileScope,
@@ -23,7 +24,6 @@ import {
   enterHermeticMode,
   leaveHermeticMode,
 } from '../../../real-code/inline/real-sockets/hermetic-mode.ts'
-import { type CurrentTest, setTestFinder } from '../../testing/current-test.ts'
 import { bridgeName } from '../checks/assertion-coverage.ts'
 import { installGlobals } from '../globals/install.ts'
 import { watchTestFile } from '../saved/test-file-end.ts'

@@ -8,8 +8,8 @@
 import { EventEmitter, once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { init, runBaseTests, setupEnvironment } from 'vitest/worker'
+import { getTitle, listTests } from '../../../platform/corpus/current-test.ts'
 import { getErrorMessage } from '../../../simulator/kernel/errors.ts'
-import { getTitle, listTests } from '../../testing/current-test.ts'
 import { findVitestExports, type RepeatableTest, type Task } from '../vitest/vitest-state.ts'
 import {
   getProcessGroup,

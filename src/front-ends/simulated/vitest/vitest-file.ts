@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
+import { getTitle, listTests } from '../../../platform/corpus/current-test.ts'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
-import { getTitle, listTests } from '../../testing/current-test.ts'
 import type { DeclaredTest, RunnerFile } from '../jest/jest-state.ts'
 import {
   callVitest,

@@ -2,10 +2,10 @@
 
 import { isBuiltin } from 'node:module'
 import { normalize } from 'node:path'
+import { getTitle, listTests } from '../../../platform/corpus/current-test.ts'
 import { libraryRoot } from '../../../platform/package-paths.ts'
 import { getOrCreate, increment } from '../../../simulator/data/collections.ts'
 import { readCode } from '../../../simulator/data/source-text.ts'
-import { getTitle, listTests } from '../../testing/current-test.ts'
 import {
   type CallName,
   formatCallTitle,

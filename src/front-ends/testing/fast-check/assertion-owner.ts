@@ -5,10 +5,10 @@
 import { resolve } from 'node:path'
 import * as fc from 'fast-check'
 import type { FailureRecord } from '../../../failures/replay/failure-record.ts'
+import { findCurrentTest } from '../../../platform/corpus/current-test.ts'
 import { formatPath, isFile, projectFolder } from '../../../platform/corpus/project.ts'
 import { getOrCreate, increment } from '../../../simulator/data/collections.ts'
 import { hashText } from '../../../simulator/kernel/text-hash.ts'
-import { findCurrentTest } from '../current-test.ts'
 import type { CheckOptions } from './check-options.ts'
 import { drawSample } from './sampling.ts'
 

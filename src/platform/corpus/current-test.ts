@@ -1,6 +1,6 @@
 // Which test of vitest or Jest is running, for the tests of scenarios. Neither runner is imported.
 
-import type { TestSelection } from '../../platform/corpus/test-command.ts'
+import type { TestSelection } from './test-command.ts'
 
 export interface CurrentTest extends TestSelection {
   /** Its name after those of its suites. Like `name`, it is unknown among concurrent tests. */
