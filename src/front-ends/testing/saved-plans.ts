@@ -7,7 +7,7 @@ import type { FailureRecord } from '../../failures/replay/failure-record.ts'
 import type { CheckedFailure } from '../../platform/corpus/checked-failure.ts'
 import { formatPath } from '../../platform/corpus/project.ts'
 import { withRegion } from '../../platform/corpus/region/region.ts'
-import { describeRegionDoubt, type ReplayRegion } from '../../platform/corpus/region/test-replay.ts'
+import type { ReplayRegion } from '../../platform/corpus/region/test-replay.ts'
 import {
   checkSavedFailure,
   hasFittingPlan,
@@ -105,7 +105,6 @@ export function findFailingSavedFailure(
     }
     if (replayed?.stale) diagnostics.push(describeStaleFailure(path, replayed.stale))
     if (replayed?.skipped) diagnostics.push(describeSkippedFault(path, replayed.skipped))
-    if (replayed?.doubt) diagnostics.push(describeRegionDoubt(path, replayed.doubt))
     if (replayed === null || replayed.finding === 'upheld') continue
     if (!withRegion(replayed.region, () => failsTest(replayed))) continue
     if (replayed.finding === 'undecided')

@@ -1,4 +1,5 @@
 import { type ExpectStatic, expect } from 'vitest'
+import { observeModuleReads } from '../../platform/corpus/region/module-reads.ts'
 import type { Model } from '../../simulator/checkers/linearizability/model.ts'
 import type { Property } from '../../simulator/properties/property.ts'
 import { watchForStalls } from './stall-notice.ts'
@@ -9,6 +10,7 @@ import { type Replayable, toReplayIdentically } from './vitest/replay-identicall
 import { type ExplainedOptions, toUphold, type UpholdOptions } from './vitest/uphold.ts'
 
 expect.extend({ toUphold, toBeLinearizable, toHaveExercised, toReplayIdentically })
+observeModuleReads()
 watchForStalls()
 muteUntilRequestedStep()
 liftTimeoutForDebugger()

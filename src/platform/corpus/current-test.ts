@@ -28,6 +28,12 @@ export function setTestFinder(find: () => CurrentTest): void {
   findTest = find
 }
 
+/** Whether vitest is loading a test file, or running its `describe` blocks. */
+export function isCollectingTests(): boolean {
+  const worker = Reflect.get(globalThis, '__vitest_worker__')
+  return worker !== undefined && worker.current?.result === undefined
+}
+
 function findVitestTest(): CurrentTest | undefined {
   const { filepath, current } = Object(Reflect.get(globalThis, '__vitest_worker__'))
   if (filepath === undefined) return undefined

@@ -5,12 +5,7 @@ import type { FailureSource } from '../../failures/recording/create-failure-reco
 import type { FailureRecord, HostSettings } from '../../failures/replay/failure-record.ts'
 import { escapeForTerminal } from '../../simulator/data/format.ts'
 import { version } from '../version.ts'
-import {
-  findOtherRegion,
-  formatRegion,
-  formatRegionVariables,
-  readRegion,
-} from './region/region.ts'
+import { readRegion } from './region/region.ts'
 
 export function readHostSettings(): HostSettings {
   return { ...readRegion(), node: process.versions.node }
@@ -18,13 +13,6 @@ export function readHostSettings(): HostSettings {
 
 export function createFailureSource(scenario: string): FailureSource {
   return { engine: version, scenario, host: readHostSettings() }
-}
-
-/** The replay itself has the saved region. */
-function describeRegionDifference(failure: FailureRecord): string | null {
-  const region = findOtherRegion(failure)
-  if (region === undefined) return null
-  return `It was found and replayed with ${formatRegion(region)}, but modules were loaded with this machine's settings, so it may still fail with ${formatRegionVariables(region)}.`
 }
 
 function describeNodeDifference({ host }: FailureRecord): string | null {
@@ -40,13 +28,11 @@ function describeReleaseDifference({ engine }: FailureRecord): string | null {
   return escapeForTerminal(`It was saved by lightcone ${engine} (here ${version}).`)
 }
 
-/** Says how the settings and the release differ from those of a failure; `null` if they do not. */
+/** Says how Node.js and the release differ from those of a failure; `null` if they do not. */
 export function describeHostDifferences(failure: FailureRecord): string | null {
-  const sentences = [
-    describeRegionDifference,
-    describeNodeDifference,
-    describeReleaseDifference,
-  ].map((describe) => describe(failure))
+  const sentences = [describeNodeDifference, describeReleaseDifference].map((describe) =>
+    describe(failure),
+  )
   return sentences.filter(Boolean).join(' ') || null
 }
 

@@ -82,7 +82,7 @@ export const diagnosticCodes = {
   'passing-replay': {
     level: 'note',
     meaning:
-      'A failure that you asked for passes, or one from another time zone or locale passes with a doubt. The note says how its run and the machine differ from the saved ones.',
+      'A failure that you asked for passes. The note says how its run and the machine differ from the saved ones.',
   },
   'orphaned-failure': {
     level: 'note',

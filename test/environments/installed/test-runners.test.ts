@@ -74,11 +74,15 @@ describe.each([
     consumer.write(
       'region/day.test.js',
       `const { simulated } = require('lightcone/inline')
+      const loadedHour = process.env.AT_LOAD && new Date(1970, 0, 1, 9).getUTCHours()
       test('bills', () => simulated({ seeds: 1 }, async () =>
-        expect(new Date(0).getHours() + (1.5).toLocaleString()).not.toBe('91,5')))`,
+        expect((loadedHour || 0) + new Date(0).getHours() + (1.5).toLocaleString()).not.toBe('91,5')))`,
     )
     paste('npx jest', cwd, { TZ: 'Asia/Tokyo', LC_ALL: 'de_DE.UTF-8' })
     expect(paste('npx jest', cwd, { TZ: 'UTC', LC_ALL: 'en_US.UTF-8' })).toContain('still fails')
+    expect(paste('npx jest', cwd, { TZ: 'UTC', LC_ALL: 'en_US.UTF-8', AT_LOAD: '1' })).toMatch(
+      /day.test.js read .* undecided.*TZ=Asia\/Tokyo LC_ALL=de_DE.UTF-8 .*npx jest/s,
+    )
   })
 
   it('lets the event loop turn, without causing a timeout', () => {

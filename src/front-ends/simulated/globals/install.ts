@@ -1,4 +1,5 @@
 import { syncBuiltinESMExports } from 'node:module'
+import { observeModuleReads } from '../../../platform/corpus/region/module-reads.ts'
 import { observeAssertionErrors } from '../../../real-code/inline/checks/hidden-failures.ts'
 import { guardAddons } from '../../../real-code/inline/globals/addons.ts'
 import { wrapAssertions } from '../../../real-code/inline/globals/assertions.ts'
@@ -46,6 +47,7 @@ export function installGlobals(): void {
   const runtimeError = createRuntimeError(process.versions, 'inline tests')
   if (runtimeError !== null) throw runtimeError
   refuseJestSandbox()
+  observeModuleReads()
   watchBackgroundTimers()
   wrapTimers()
   wrapClocks()

@@ -7,6 +7,7 @@ import timerPromises from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { libraryRequire } from '../../../platform/compiler/files.ts'
 import { type CurrentTest, setTestFinder } from '../../../platform/corpus/current-test.ts'
+import { observeModuleReads } from '../../../platform/corpus/region/module-reads.ts'
 import { realms } from '../../../platform/corpus/region/region.ts'
 import {
   closeFileScope,
@@ -145,6 +146,7 @@ export default class LightconeEnvironment extends BaseEnvironment {
         value: (key: unknown) => Reflect.get(globalThis, name)(key),
       })
     realms.add(sandbox)
+    observeModuleReads(sandbox)
     shareBuiltInTypes(sandbox)
     wrapSandbox(sandbox)
     trackSpies(this.moduleMocker)

@@ -8,7 +8,6 @@ import {
   type NamedFailure,
 } from '../../../platform/corpus/named-replay.ts'
 import { type Region, withRegion } from '../../../platform/corpus/region/region.ts'
-import { describeRegionDoubt } from '../../../platform/corpus/region/test-replay.ts'
 import { checkSavedFailure } from '../../../platform/corpus/replay-saved.ts'
 import { describeSkippedFault } from '../../../platform/corpus/skipped-fault.ts'
 import { describeStaleFailure } from '../../../platform/corpus/stale-failure.ts'
@@ -67,14 +66,9 @@ export function* replaySavedFailures(
     unmuteForEndlessLoop(failure)
     const record = dropLostOperations({ path, failure }, context)
     if (record === null) continue
-    const { result, note, stale, skipped, region, doubt } = checkSavedFailure(
-      scenario,
-      record,
-      search,
-      {
-        executeTest,
-      },
-    )
+    const { result, note, stale, skipped, region } = checkSavedFailure(scenario, record, search, {
+      executeTest,
+    })
     const skippedOperations =
       result.outcome === 'passes' &&
       inline.explainSkippedOperations?.(record.plan.operations[testNodeName] ?? [])
@@ -83,7 +77,6 @@ export function* replaySavedFailures(
     else if (skipped !== undefined) diagnostics.add(describeSkippedFault(named.path, skipped))
     else if (stale !== undefined && named.path !== undefined)
       diagnostics.add(describeStaleFailure(path, stale))
-    else if (doubt !== undefined) diagnostics.add(describeRegionDoubt(named.path, doubt))
     else if (isNamed && result.outcome === 'passes') {
       const recorded = withRegion(region, () => executeTest(result.run.plan, true))
       diagnostics.add(describePassingReplay(named, recorded, stale))

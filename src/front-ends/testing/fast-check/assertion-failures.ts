@@ -11,11 +11,7 @@ import { fitsScenario } from '../../../failures/replay/original-plan.ts'
 import { restrictToProperty } from '../../../failures/trials/trial-runner.ts'
 import { createFailureSource } from '../../../platform/corpus/host.ts'
 import { withRegion } from '../../../platform/corpus/region/region.ts'
-import {
-  describeRegion,
-  describeRegionDoubt,
-  replayWhereFound,
-} from '../../../platform/corpus/region/test-replay.ts'
+import { describeRegion, replayWhereFound } from '../../../platform/corpus/region/test-replay.ts'
 import { createReplayArgument } from '../../../platform/corpus/replay-argument.ts'
 import { encodeToken } from '../../../platform/corpus/token.ts'
 import { locateSteps } from '../../../platform/runner/debugger/step-methods.ts'
@@ -80,13 +76,12 @@ export function replayAssertionFailures(context: CheckContext): void {
     if (!isCertain && !(isNamed ? fitsScenario : hasSameRun)(scenario, failure)) continue
     const isSame = ({ cause }: { cause: unknown }) =>
       summarizeMessage(getErrorMessage(cause)).messageDigest === failure.messageDigest
-    const { failed, region, doubt } = replayWhereFound(
+    const { failed, region } = replayWhereFound(
       failure,
       () => ({ failed: findFailure(context, failure.plan) }),
       (it) =>
         it.failed === null ? 'no failure' : isSame(it.failed) ? 'same failure' : 'other failure',
     )
-    if (doubt !== undefined) notes.push(describeRegionDoubt(path, doubt))
     if (failed === null) continue
     if (relation === 'unknown' || (relation === 'heir' && !isSame(failed))) {
       notes.push(describeOrphan(path, failure, owner!))

@@ -10,7 +10,6 @@ import {
   type NamedFailure,
 } from '../../../platform/corpus/named-replay.ts'
 import { withRegion } from '../../../platform/corpus/region/region.ts'
-import { describeRegionDoubt } from '../../../platform/corpus/region/test-replay.ts'
 import { assertionNote } from '../../../platform/corpus/replay-saved.ts'
 import { describeSkippedFault } from '../../../platform/corpus/skipped-fault.ts'
 import { parseToken } from '../../../platform/corpus/token.ts'
@@ -248,7 +247,7 @@ function checkSaved(
   const search = state.isNot ? null : new RegressionSearch(checked)
   const record = search && saved.path === undefined ? expandToken(scenario, failure) : failure
   const replayed = replaySavedFailure(checked, record, search)
-  const { finding, run, note, stale, skipped, region, doubt } = replayed
+  const { finding, run, note, stale, skipped, region } = replayed
   // Otherwise the report has that run.
   if (finding !== 'violated' || state.isNot)
     withRegion(region, () => runForDebugger(checked, run.plan))
@@ -256,8 +255,7 @@ function checkSaved(
     const diagnostics = [...listRunDiagnostics(checked, run, checked !== scenario)]
     // This line stays in the suite after the fix, so a pass that leaves no doubt prints nothing.
     if (skipped !== undefined) diagnostics.push(describeSkippedFault(saved.path, skipped))
-    else if (doubt !== undefined) diagnostics.push(describeRegionDoubt(saved.path, doubt))
-    else if (stale !== undefined || search === null || region !== undefined) {
+    else if (stale !== undefined || search === null) {
       const recorded = withRegion(region, () =>
         simulate(restrictToFailure(checked, { ...failure, property: replayed.property }), {
           plan: run.plan,

@@ -1,6 +1,7 @@
 // A process cannot change its default locale, so each call that would use it gets another as an
 // argument. Likewise for the default time zone of a format.
 
+import { getOrCreate } from '../../../simulator/data/collections.ts'
 import { selfGuardingGlobals } from '../../../simulator/simulation/determinism-guard.ts'
 import type { Patches } from './patches.ts'
 import { findTemporal, formatsInDefaultZone } from './temporal.ts'
@@ -9,45 +10,63 @@ export interface IntlDefaults {
   /** Is called whenever code depends on the default. `undefined` keeps that of the machine. */
   readonly getLocale: () => string | undefined
   readonly getTimeZone: () => string | undefined
-  /** Gets the options of an object of `Intl` that is used now, but was created with other defaults. */
-  readonly onEarlierObject: (options: { locale: string; timeZone?: string }) => void
+}
+
+/** A class of `Intl`. Each has data for its own set of locales. */
+type IntlService = { readonly name: string; supportedLocalesOf(locales: string): string[] }
+
+const { Collator, DateTimeFormat } = Intl
+const supportByLocale = new Map<string, boolean>()
+
+function isSupported(locales: unknown, service: IntlService): boolean {
+  const check = () => service.supportedLocalesOf(locales as string).length > 0
+  if (typeof locales !== 'string') return locales !== undefined && check()
+  return getOrCreate(supportByLocale, `${service.name} ${locales}`, check)
+}
+
+/** Fills in the first argument. The default also stands in for an unknown locale, such as `default`. */
+export function addLocale(
+  [locales, ...rest]: unknown[],
+  { getLocale }: IntlDefaults,
+  service: IntlService = DateTimeFormat,
+): unknown[] {
+  return [isSupported(locales, service) ? locales : (getLocale() ?? locales), ...rest]
+}
+
+/** Fills in the arguments of a date format. */
+export function addLocaleAndZone(args: unknown[], defaults: IntlDefaults): unknown[] {
+  const [locales, options] = addLocale(args, defaults)
+  const isGiven = options === null || Object(options).timeZone !== undefined
+  const value = isGiven ? undefined : defaults.getTimeZone()
+  if (value === undefined) return [locales, options]
+  return [locales, Object.create(Object(options), { timeZone: { value } })]
 }
 
 export function replaceIntlDefaults(
   realm: typeof globalThis,
   patches: Patches,
-  { getLocale, getTimeZone, onEarlierObject }: IntlDefaults,
+  defaults: IntlDefaults,
 ): void {
-  const { Intl: intl } = realm
-  const addLocale = ([locales, ...rest]: unknown[]): unknown[] => {
-    // The default also stands in for an unknown locale, such as `default`.
-    const isGiven =
-      locales !== undefined && intl.DateTimeFormat.supportedLocalesOf(locales as string).length > 0
-    return [isGiven ? locales : (getLocale() ?? locales), ...rest]
-  }
-  const addZone = (args: unknown[]): unknown[] => {
-    const [locales, options] = addLocale(args)
-    if (options === null || Object(options).timeZone !== undefined) return [locales, options]
-    return [locales, Object.create(Object(options), { timeZone: { value: getTimeZone() } })]
-  }
-  const replaceMethods = (prototype: object, change: typeof addLocale) => {
+  const { getLocale, getTimeZone } = defaults
+  const replaceMethods = (prototype: object, add: typeof addLocaleAndZone) => {
     for (const name of Object.getOwnPropertyNames(prototype))
-      if (name.startsWith('toLocale')) patches.replaceArguments(prototype, name, change)
+      if (name.startsWith('toLocale'))
+        patches.replaceArguments(prototype, name, (args) => add(args, defaults))
   }
 
   for (const { prototype } of [realm.Number, realm.BigInt, realm.String])
     replaceMethods(prototype, addLocale)
   patches.replaceArguments(realm.String.prototype, 'localeCompare', ([other, ...rest]) => [
     other,
-    ...addLocale(rest),
+    ...addLocale(rest, defaults, Collator),
   ])
-  replaceMethods(getDatePrototype(realm), addZone)
+  replaceMethods(getDatePrototype(realm), addLocaleAndZone)
 
   const temporal = Object(findTemporal(realm))
   for (const name of Object.getOwnPropertyNames(temporal))
     replaceMethods(
       Object(temporal[name].prototype),
-      formatsInDefaultZone(name) ? addZone : addLocale,
+      formatsInDefaultZone(name) ? addLocaleAndZone : addLocale,
     )
   const now = Object(temporal.Now)
   patches.replace(now, 'timeZoneId', (_, __, read) => getTimeZone() ?? read())
@@ -65,19 +84,11 @@ export function replaceIntlDefaults(
     return locale === undefined ? read() : Object.freeze([locale])
   })
 
-  const known = new WeakSet<object>()
-  for (const name of Object.getOwnPropertyNames(intl)) {
-    const { prototype, supportedLocalesOf } = Reflect.get(intl, name)
-    if (supportedLocalesOf === undefined) continue
-    const change = name === 'DateTimeFormat' ? addZone : addLocale
-    patches.replaceArguments(intl, name, change, (created) => known.add(created))
-    for (const member of Object.getOwnPropertyNames(prototype))
-      if (member !== 'constructor' && member !== 'resolvedOptions')
-        patches.replace<Intl.DateTimeFormat>(prototype, member, (self, args, callOriginal) => {
-          if (!known.has(self)) onEarlierObject(self.resolvedOptions())
-          known.add(self)
-          return callOriginal(...args)
-        })
+  for (const name of Object.getOwnPropertyNames(realm.Intl)) {
+    const service = Reflect.get(realm.Intl, name)
+    const add = name === 'DateTimeFormat' ? addLocaleAndZone : addLocale
+    if ('supportedLocalesOf' in service)
+      patches.replaceArguments(realm.Intl, name, (args) => add(args, defaults, service))
   }
 }
 

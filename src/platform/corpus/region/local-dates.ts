@@ -1,77 +1,93 @@
-// Gives `Date` another local time zone, in a thread: only the main thread can change the real one.
-// Each local method is its UTC counterpart on a shifted time, as in ECMA-262 §21.4.4. The offsets
-// come from `Intl`, which has the same data as `Date`.
+// Gives `Date` another local time zone, where the real one cannot be changed: in a thread, a program
+// or a browser. Each local method is its UTC counterpart on a shifted time, as in ECMA-262 §21.4.4.
 
-import { parseInUtc } from '../../../simulator/data/dates.ts'
+import { parseInUtc, toUtcArgument } from '../../../simulator/data/dates.ts'
 import { getDatePrototype } from './intl-defaults.ts'
 import type { Patches } from './patches.ts'
-import { minuteMs, type ZoneRules } from './zone-rules.ts'
+import { type LocalTimeRules, minuteMs } from './zone-rules.ts'
+
+type LocalMethod = (date: Date, rules: LocalTimeRules, args: unknown[]) => unknown
+
+const HostDate = Date
+const hostPrototype = getDatePrototype(globalThis)
+const { getTime, setTime } = hostPrototype
+
+/** Returns a date whose UTC fields are the local fields of the given one. */
+function shift(date: Date, rules: LocalTimeRules): Date {
+  const time = getTime.call(date)
+  return new HostDate(time + rules.getOffsetMs(time))
+}
+
+function toLocalMethod(utcName: string): [name: string, method: LocalMethod] {
+  const inUtc: (...args: unknown[]) => number = Reflect.get(hostPrototype, utcName)
+  const method: LocalMethod = (date, rules, args) => {
+    const result = inUtc.apply(shift(date, rules), args)
+    return utcName.startsWith('get') ? result : setTime.call(date, rules.toUtc(result))
+  }
+  return [utcName.replace('UTC', ''), method]
+}
+
+function formatDay(date: Date, rules: LocalTimeRules): string {
+  const text = shift(date, rules).toUTCString()
+  return text.replace(/^(\w+), (\d+) (\w+) (\S+).*/, '$1 $3 $2 $4')
+}
+
+function formatTime(date: Date, rules: LocalTimeRules): string {
+  const text = shift(date, rules).toUTCString()
+  return text.replace(/.* (\S+ GMT)/, (_, clock) => clock + rules.describe(getTime.call(date)))
+}
+
+/** These also depend on the locale, in which they name the zone. */
+export const timeTextMethods: Readonly<Record<string, LocalMethod>> = {
+  toTimeString: formatTime,
+  toString: (date: Date, rules: LocalTimeRules) =>
+    Number.isNaN(getTime.call(date))
+      ? 'Invalid Date'
+      : `${formatDay(date, rules)} ${formatTime(date, rules)}`,
+}
+
+/** The methods of `Date` that depend on the time zone, except those that use `Intl`. */
+export const localMethods: Readonly<Record<string, LocalMethod>> = {
+  ...Object.fromEntries(
+    Object.getOwnPropertyNames(hostPrototype)
+      .filter((name) => name.includes('etUTC'))
+      .map(toLocalMethod),
+  ),
+  getTimezoneOffset: (date, rules) =>
+    0 - Math.trunc(rules.getOffsetMs(getTime.call(date)) / minuteMs),
+  getYear: (date, rules) => shift(date, rules).getUTCFullYear() - 1_900,
+  setYear(date, rules, [year]) {
+    const fullYear = new HostDate(HostDate.UTC(Number(year), 0)).getUTCFullYear()
+    return setTime.call(date, rules.toUtc(shift(date, rules).setUTCFullYear(fullYear)))
+  },
+  toDateString: formatDay,
+  ...timeTextMethods,
+}
 
 /** @param getRules Is called whenever code depends on the zone. */
+export function replaceDateMethods(
+  realm: typeof globalThis,
+  patches: Patches,
+  getRules: () => LocalTimeRules,
+  methods: typeof localMethods,
+): void {
+  for (const [name, method] of Object.entries(methods))
+    patches.replace<Date>(getDatePrototype(realm), name, (date, args) =>
+      method(date, getRules(), args),
+    )
+}
+
+/** Replaces the local methods, and the zone in which the constructor and `parse` read a time. */
 export function imitateLocalDates(
   realm: typeof globalThis,
   patches: Patches,
-  getRules: () => ZoneRules,
+  getRules: () => LocalTimeRules,
 ): void {
-  const { Date: HostDate } = realm
-  const { parse, UTC } = HostDate
-  const prototype = getDatePrototype(realm)
-  const { getTime, setTime } = prototype
-  const getOffsetMs = (date: Date) => getRules().getOffsetMs(getTime.call(date))
-  const shift = (date: Date) => new HostDate(getTime.call(date) + getOffsetMs(date))
-  const setLocal = (date: Date, local: number) => setTime.call(date, getRules().toUtc(local))
-  const replace = (name: string, method: (date: Date, args: unknown[]) => unknown) =>
-    patches.replace(prototype, name, method)
-
-  for (const name of Object.getOwnPropertyNames(prototype).filter((it) => it.includes('etUTC'))) {
-    const inUtc = (date: Date, args: unknown[]): number =>
-      Reflect.apply(Reflect.get(prototype, name), shift(date), args)
-    replace(
-      name.replace('UTC', ''),
-      name.startsWith('get') ? inUtc : (date, args) => setLocal(date, inUtc(date, args)),
-    )
-  }
-  replace('getTimezoneOffset', (date) => 0 - Math.trunc(getOffsetMs(date) / minuteMs))
-  replace('getYear', (date) => shift(date).getUTCFullYear() - 1_900)
-  replace('setYear', (date, [year]) => {
-    const fullYear = new HostDate(UTC(Number(year), 0)).getUTCFullYear()
-    return setLocal(date, shift(date).setUTCFullYear(fullYear))
-  })
-
-  replace('toDateString', (date) =>
-    shift(date)
-      .toUTCString()
-      .replace(/^(\w+), (\d+) (\w+) (\S+).*/, '$1 $3 $2 $4'),
+  const { parse, UTC } = realm.Date
+  const resolve = (local: number) => getRules().toUtc(local)
+  replaceDateMethods(realm, patches, getRules, localMethods)
+  patches.replace(realm.Date, 'parse', (_, [text]) => parseInUtc(text, parse, resolve))
+  patches.replaceArguments(realm, 'Date', (args) =>
+    args.length === 0 ? args : [toUtcArgument(args, { parse, UTC }, resolve)],
   )
-
-  const parseLocal = (text: string) =>
-    parseInUtc(text, (zoned) =>
-      zoned === text.trim() ? parse(zoned) : getRules().toUtc(parse(zoned)),
-    )
-  patches.replace(HostDate, 'parse', (_, [text]) => parseLocal(String(text)))
-  patches.replaceArguments(realm, 'Date', (args) => {
-    if (args.length > 1) return [getRules().toUtc(Reflect.apply(UTC, null, args))]
-    return typeof args[0] === 'string' ? [parseLocal(args[0])] : args
-  })
-}
-
-/** The text of a time names its zone, in the default locale. */
-export function imitateTimeTexts(
-  realm: typeof globalThis,
-  patches: Patches,
-  getRules: () => ZoneRules,
-): void {
-  const prototype = getDatePrototype(realm)
-  const formatTime = (time: number) => {
-    const offset = getRules().getOffsetMs(time)
-    const clock = new Date(time + offset).toUTCString().slice(-12)
-    return clock + getRules().describe(time)
-  }
-  for (const name of ['toString', 'toTimeString'])
-    patches.replace<Date>(prototype, name, (date, _, callOriginal) => {
-      const time = prototype.getTime.call(date)
-      if (Number.isNaN(time)) return callOriginal()
-      const day = name === 'toString' ? `${prototype.toDateString.call(date)} ` : ''
-      return day + formatTime(time)
-    })
 }

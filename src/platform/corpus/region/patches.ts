@@ -1,6 +1,13 @@
 type Method = (...args: unknown[]) => unknown
 
-/** Temporary replacements of built-ins. Code may keep a reference to one, so they also expire. */
+const originals = new WeakMap<object, object>()
+
+/** Returns the built-in behind a replacement, and any other function unchanged. */
+export function getUnpatched(current: object): object {
+  return originals.get(current) ?? current
+}
+
+/** Replacements of built-ins. Code may keep a reference to one, so `restore` also deactivates them. */
 export class Patches {
   private readonly restorers: (() => void)[] = []
   private isActive = true
@@ -19,24 +26,13 @@ export class Patches {
     })
   }
 
-  /** Changes the arguments of a method or a class. `observe` gets each result. */
-  replaceArguments(
-    owner: object,
-    name: string,
-    change: (args: unknown[]) => unknown[],
-    observe: (result: object) => void = () => {},
-  ): void {
-    const call = (args: unknown[], callOriginal: (given: unknown[]) => object) => {
-      if (!this.isActive) return callOriginal(args)
-      const result = callOriginal(change(args))
-      observe(result)
-      return result
-    }
+  /** Changes the arguments of a method or a class. */
+  replaceArguments(owner: object, name: string, change: (args: unknown[]) => unknown[]): void {
     this.wrap(owner, name, {
       apply: (original, self, args) =>
-        call(args, (given) => Reflect.apply(original, self, given) as object),
+        Reflect.apply(original, self, this.isActive ? change(args) : args),
       construct: (original, args, target) =>
-        call(args, (given) => Reflect.construct(original, given, target)),
+        Reflect.construct(original, this.isActive ? change(args) : args, target),
     })
   }
 
@@ -54,6 +50,7 @@ export class Patches {
     const original: unknown = descriptor?.get ?? descriptor?.value
     if (typeof original !== 'function') return
     const wrapper = new Proxy(original as Method, handler)
+    originals.set(wrapper, getUnpatched(original))
     this.define(owner, name, descriptor!.get ? 'get' : 'value', wrapper)
     // Cloning libraries compare the constructor of a value with the global class.
     if (original.prototype?.constructor === original)

@@ -7,16 +7,16 @@ import { escapeForTerminal } from '../../../simulator/data/format.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { resetTraps, selfGuardingGlobals } from '../../../simulator/simulation/determinism-guard.ts'
 import { replaceIntlDefaults } from './intl-defaults.ts'
-import { imitateLocalDates, imitateTimeTexts } from './local-dates.ts'
+import { imitateLocalDates, replaceDateMethods, timeTextMethods } from './local-dates.ts'
 import { Patches } from './patches.ts'
 import { ZoneRules } from './zone-rules.ts'
 
 /** Has only the settings that differ from the machine's. */
 export type Region = Partial<Pick<HostSettings, 'timeZone' | 'locale'>>
 
-type Setting = keyof Region
+export type Setting = keyof Region
 
-const settings: readonly Setting[] = ['timeZone', 'locale']
+export const settings: readonly Setting[] = ['timeZone', 'locale']
 const labels = { timeZone: 'the time zone', locale: 'the locale' }
 
 /** The realms whose code runs in simulations. Jest's environment adds its sandbox. */
@@ -28,8 +28,6 @@ interface ActiveRegion {
   readonly current: Required<Region>
   /** The unknown settings that code has depended on. */
   readonly missed: Set<Setting>
-  /** Whether code has used an object of `Intl` that still has the machine's settings. */
-  usesEarlierFormat: boolean
 }
 
 let active: ActiveRegion | undefined
@@ -88,12 +86,7 @@ function enterRegion(region: Region | undefined): () => void {
     ...(region.timeZone !== undefined && resolveTimeZone(region.timeZone)),
     ...(region.locale !== undefined && resolveLocale(region.locale)),
   }
-  const state: ActiveRegion = {
-    region,
-    current: { ...host, ...known },
-    missed: new Set(),
-    usesEarlierFormat: false,
-  }
+  const state: ActiveRegion = { region, current: { ...host, ...known }, missed: new Set() }
   const read = (setting: Setting) => {
     if (region[setting] !== undefined && known[setting] === undefined) state.missed.add(setting)
     return known[setting]
@@ -109,18 +102,13 @@ function enterRegion(region: Region | undefined): () => void {
   }
   for (const realm of realms) {
     const isSelfGuarding = selfGuardingGlobals?.has(realm.Date)
-    const imitatesZone = hasOtherZone && !isNative
-    if (imitatesZone) imitateLocalDates(realm, patches, getRules)
-    if (imitatesZone || known.locale !== undefined) imitateTimeTexts(realm, patches, getRules)
+    if (hasOtherZone && !isNative) imitateLocalDates(realm, patches, getRules)
+    else if (known.locale !== undefined)
+      replaceDateMethods(realm, patches, getRules, timeTextMethods)
     if (isSelfGuarding) selfGuardingGlobals!.add(realm.Date)
     replaceIntlDefaults(realm, patches, {
       getLocale: () => read('locale'),
       getTimeZone: () => read('timeZone'),
-      onEarlierObject(options) {
-        state.usesEarlierFormat ||= settings.some(
-          (it) => options[it] === host[it] && options[it] !== state.current[it],
-        )
-      },
     })
   }
   resetTraps()
@@ -161,10 +149,6 @@ function setTimeZone(timeZone: string, hostZone: string, patches: Patches): void
   })
 }
 
-export function hasUsedEarlierFormat(): boolean {
-  return active?.usesEarlierFormat === true
-}
-
 /**
  * Call it when a replay has passed.
  * @throws UsageError if the replay has depended on a setting that could not be applied.
@@ -175,8 +159,9 @@ export function requireKnownRegion(): void {
   const region = Object.fromEntries(missed.map((it) => [it, active!.region[it]]))
   // The next failure of this region may not depend on it.
   active!.missed.clear()
+  const variables = Object.entries(getRegionVariables(region)).map((entry) => entry.join('='))
   throw new UsageError(
-    `The failure was found with ${formatRegion(region)}, which this Node.js does not know, and its run depends on that. So its pass here decides nothing. Run it with ${formatRegionVariables(region)}, or with the Node.js that found it.`,
+    `The failure was found with ${formatRegion(region)}, which this Node.js does not know, and its run depends on that. So its pass here decides nothing. Run it with ${escapeForTerminal(variables.join(' '))}, or with the Node.js that found it.`,
   )
 }
 
@@ -187,10 +172,9 @@ export function formatRegion(region: Region): string {
 }
 
 /** The variables that start a process in the region. */
-export function formatRegionVariables({ timeZone, locale }: Region): string {
-  const variables = [
-    timeZone && `TZ=${timeZone}`,
-    locale && `LC_ALL=${locale.replaceAll('-', '_')}.UTF-8`,
-  ]
-  return escapeForTerminal(variables.filter(Boolean).join(' '))
+export function getRegionVariables({ timeZone, locale }: Region): Record<string, string> {
+  return {
+    ...(timeZone && { TZ: timeZone }),
+    ...(locale && { LC_ALL: `${locale.replaceAll('-', '_')}.UTF-8` }),
+  }
 }

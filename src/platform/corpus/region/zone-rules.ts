@@ -2,6 +2,16 @@ export const minuteMs = 60_000
 const dayMs = 86_400_000
 const timeMax = 8.64e15
 
+export type LocalTimeRules = Pick<ZoneRules, 'timeZone' | 'getOffsetMs' | 'toUtc' | 'describe'>
+
+/** These need no data from `Intl`, and so are the same in every version of Node.js. */
+export const utcRules: LocalTimeRules = {
+  timeZone: 'UTC',
+  getOffsetMs: (time) => (Number.isNaN(time) ? time : 0),
+  toUtc: (local) => local,
+  describe: () => '+0000 (Coordinated Universal Time)',
+}
+
 /** The rules of a time zone. A local time is in ms since 1970 on that zone's clocks. */
 export class ZoneRules {
   /** The canonical name, such as `America/Los_Angeles` for `US/Pacific`. */

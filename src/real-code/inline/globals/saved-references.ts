@@ -11,6 +11,7 @@ import {
   isVitestClockFrame,
   mayHaveLoadedUserModules,
 } from '../../../front-ends/simulated/vitest/vitest-state.ts'
+import { getUnpatched } from '../../../platform/corpus/region/patches.ts'
 import { findTemporal } from '../../../platform/corpus/region/temporal.ts'
 import { idleListeners, post, setBreakpoint } from '../inspector.ts'
 import { type Incarnation, importOrderAdvice } from '../run/incarnation.ts'
@@ -25,7 +26,7 @@ const temporal = findTemporal(globalThis)
 
 /** Read when this module is loaded, which is before the wrappers are installed. */
 const originals: Readonly<Record<string, unknown>> = {
-  Date,
+  Date: getUnpatched(Date),
   'Date.now': Date.now,
   ...(temporal && { 'Temporal.Now.instant': Reflect.get(temporal.Now, 'instant') }),
   'Math.random': Math.random,

@@ -2,10 +2,10 @@
 // process's monotonic clock, and `blockedTime` the time it has spent in synchronous calls during
 // this event.
 
-import { defineUtcMethods, parseInUtc, toUtcArgument } from '../../../simulator/data/dates.ts'
+import { parseInUtc, toUtcArgument } from '../../../simulator/data/dates.ts'
 import { epoch } from '../../../simulator/kernel/epoch.ts'
 import { currentProcess, isInProcess, perProcess } from '../emulated-process.ts'
-import { defineZonedMethods, fromLocalTime } from '../realm/time-zone.ts'
+import { defineLocalMethods, fromLocalTime } from '../realm/time-zone.ts'
 
 const NodeDate = Date
 
@@ -35,8 +35,7 @@ function parse(value: unknown): number {
 /** A `Date` whose local time zone is the program's and whose default locale is en-US. */
 class ProgramDate extends NodeDate {}
 Object.defineProperty(ProgramDate, 'name', { value: 'Date' })
-defineUtcMethods(ProgramDate.prototype)
-defineZonedMethods(ProgramDate.prototype)
+defineLocalMethods(ProgramDate.prototype)
 
 export function createDate(time: number): Date {
   return new ProgramDate(time)

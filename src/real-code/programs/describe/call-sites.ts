@@ -4,14 +4,16 @@ import { findPackage, isInstalled } from '../../../platform/compiler/files.ts'
 import { captureFrames } from '../../../platform/corpus/caller.ts'
 import { shorten } from '../../../simulator/data/format.ts'
 import { type CallSite, formatCallSite } from '../../shared/describe/origin.ts'
-import type { ProjectImage } from '../loader/project-image.ts'
+import type { ProjectImage, SourceFile } from '../loader/project-image.ts'
 import { readRealFile } from '../real-files.ts'
+
+type ProgramSite = CallSite & { readonly source: SourceFile }
 
 /** Deep enough to reach the user's code below a framework's middleware. */
 const FRAMES_MAX = 50
 
 /** Returns the program's frames of the current stack, innermost first. */
-export function captureCallSites(image: ProjectImage): CallSite[] {
+export function captureCallSites(image: ProjectImage): ProgramSite[] {
   return findCallSites(image, captureStack())
 }
 
@@ -20,12 +22,12 @@ export function captureStack(): NodeJS.CallSite[] {
   return captureFrames(FRAMES_MAX, captureFrames)
 }
 
-export function findCallSites(image: ProjectImage, frames: readonly NodeJS.CallSite[]): CallSite[] {
+export function findCallSites(image: ProjectImage, frames: readonly NodeJS.CallSite[]): ProgramSite[] {
   return frames.flatMap((frame) => findCallSite(image, frame) ?? [])
 }
 
 /** Maps a frame to the program's source; `undefined` if it is not the program's. */
-export function findCallSite(image: ProjectImage, frame: NodeJS.CallSite): CallSite | undefined {
+export function findCallSite(image: ProjectImage, frame: NodeJS.CallSite): ProgramSite | undefined {
   const path = frame.getFileName()
   const source = path ? image.find(path) : undefined
   if (source === undefined) return undefined

@@ -1,51 +1,46 @@
 // Makes `Intl`, locale methods and cloned dates independent of the real locale and time zone.
 
+import { addLocale, addLocaleAndZone } from '../../../platform/corpus/region/intl-defaults.ts'
 import { createDate, now } from '../builtins/clocks.ts'
 import { currentProcess } from '../emulated-process.ts'
-import { getTimeZoneId } from './time-zone.ts'
+import { programDefaults } from './time-zone.ts'
+
+export function warnAboutIntl(): void {
+  currentProcess().warnVersionDependent('the data of Intl')
+}
 
 /**
- * Fills in the locale argument at `localeIndex`, so that a call never falls back to the real
- * machine's locale.
+ * Fills in the argument at `localeIndex` of a method such as `toLocaleString`. The loader knows such
+ * a call only by its name, and the method may be the program's own, so any other string is kept.
  */
 export function inLocale(localeIndex: number, ...args: unknown[]): unknown[] {
-  currentProcess().warnVersionDependent('the data of Intl')
+  warnAboutIntl()
   const locales = args[localeIndex]
   if (locales === undefined || locales === 'default') args[localeIndex] = 'en-US'
   else if (Array.isArray(locales)) args[localeIndex] = [...locales, 'en-US']
-
   return args
 }
 
-/** Fills in the program's zone among the options of a date format. */
-export function addTimeZone(options: unknown): object {
-  return { ...Object(options), timeZone: Object(options).timeZone ?? getTimeZoneId() }
-}
-
-/** Creates a formatter that defaults to the program's zone and to the node's current time. */
-function createDateTimeFormat(
-  Class: typeof Intl.DateTimeFormat,
-  [locales, options]: unknown[],
-  target: typeof Class,
-): object {
-  const format = Reflect.construct(Class, [locales, addTimeZone(options)], target)
-  for (const name of ['format', 'formatToParts'] as const) {
-    const method = format[name].bind(format)
-    Object.defineProperty(format, name, { value: (date = now()) => method(date) })
-  }
-  return format
-}
-
-/** An `Intl` that defaults to the program's zone and en-US. */
+/** An `Intl` that defaults to the program's zone, to en-US, and to the node's current time. */
 export const intl = Object.create(Intl)
 
 for (const name of Object.getOwnPropertyNames(Intl)) {
   const Class = Reflect.get(Intl, name)
-  const make = name === 'DateTimeFormat' ? createDateTimeFormat : Reflect.construct
+  const construct = (args: unknown[], target: typeof Class): object => {
+    warnAboutIntl()
+    if (name !== 'DateTimeFormat')
+      return Reflect.construct(Class, addLocale(args, programDefaults, Class), target)
+    const format: object = Reflect.construct(Class, addLocaleAndZone(args, programDefaults), target)
+    for (const member of ['format', 'formatToParts']) {
+      const method = Reflect.get(format, member).bind(format)
+      Object.defineProperty(format, member, { value: (date = now()) => method(date) })
+    }
+    return format
+  }
   if ('supportedLocalesOf' in Class)
     intl[name] = new Proxy(Class, {
-      construct: (_, args, target) => make(Class, inLocale(0, ...args), target as typeof Class),
-      apply: (_, __, args) => make(Class, inLocale(0, ...args), Class),
+      construct: (_, args, target) => construct(args, target),
+      apply: (_, __, args) => construct(args, Class),
     })
 }
 

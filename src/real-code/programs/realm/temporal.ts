@@ -1,5 +1,6 @@
 // A program's `Temporal`: Node's own classes, with the program's clock, time zone and locale.
 
+import { addLocale, addLocaleAndZone } from '../../../platform/corpus/region/intl-defaults.ts'
 import {
   createClockReaders,
   findTemporal,
@@ -8,8 +9,8 @@ import {
 import { mapValues } from '../../../simulator/data/collections.ts'
 import { now } from '../builtins/clocks.ts'
 import { isInProcess } from '../emulated-process.ts'
-import { addTimeZone, inLocale } from './locale.ts'
-import { getTimeZoneId } from './time-zone.ts'
+import { warnAboutIntl } from './locale.ts'
+import { programDefaults } from './time-zone.ts'
 
 const native = findTemporal(globalThis)
 
@@ -25,10 +26,10 @@ export const temporalGlobals: object = native
       Temporal: copyNamespace(native, {
         Now: copyNamespace(native.Now, {
           ...mapValues(
-            createClockReaders(native, getTimeZoneId),
+            createClockReaders(native, programDefaults.getTimeZone),
             (read) => (zone?: unknown) => read(now(), zone),
           ),
-          timeZoneId: getTimeZoneId,
+          timeZoneId: programDefaults.getTimeZone,
         }),
       }),
     }
@@ -46,12 +47,10 @@ export function wrapTemporalFormats(): void {
   for (const name of classNames) {
     const { prototype } = Reflect.get(native!, name)
     if (wrappers.has(prototype.toLocaleString)) continue
-    const addDefaults = ([locales, options]: unknown[]) =>
-      inLocale(
-        0,
-        typeof locales === 'string' ? [locales] : locales,
-        formatsInDefaultZone(name) ? addTimeZone(options) : options,
-      )
+    const addDefaults = (args: unknown[]) => {
+      warnAboutIntl()
+      return (formatsInDefaultZone(name) ? addLocaleAndZone : addLocale)(args, programDefaults)
+    }
     prototype.toLocaleString = new Proxy(prototype.toLocaleString, {
       apply: (original, self, args) =>
         Reflect.apply(original, self, isInProcess() ? addDefaults(args) : args),

@@ -3,9 +3,11 @@
 import { always, defineNode, ms, scenario, seconds } from 'lightcone'
 
 const { BY, FIXED } = process.env
-const earlierFormat = new Intl.DateTimeFormat('en-US', { hour: 'numeric', hourCycle: 'h23' })
-const noon = new Date(2025, 0, 15, 12)
-export const midnight = new Date(2025, 0, 15)
+const earlierFormat =
+  BY === 'format' && new Intl.DateTimeFormat('en-US', { hour: 'numeric', hourCycle: 'h23' })
+const noon = BY === 'fixture' && new Date(2025, 0, 15, 12)
+const midnight = BY === 'date' && !FIXED && new Date(2025, 0, 15)
+const offset = BY === 'offset' && new Date(0).getTimezoneOffset()
 const instant = new Date('2025-01-15T00:00:00Z')
 
 const checks = {
@@ -19,7 +21,8 @@ const checks = {
   format: () => earlierFormat.format(0) !== '09',
   fixture: () => checks.zone(),
   date: () => midnight.toISOString().startsWith('2025-01-15'),
-  copy: () => new Date(midnight).getUTCDate() === 15,
+  offset: () => offset === 0,
+  suite: () => true,
 }
 
 export function isCorrect(isInline = false) {

@@ -10,21 +10,36 @@ const there = { TZ: 'Asia/Tokyo', LC_ALL: 'de_DE.UTF-8' }
 const here = { TZ: 'UTC', LC_ALL: 'en_US.UTF-8' }
 
 const tests = {
-  inline: `import { simulated } from 'lightcone/inline'
-    test('bills', () => simulated({ seeds: 2, diagnostics: { 'identical-runs': 'off' } }, async () => expect(isCorrect(true)).toBe(true)))`,
-  uphold: `import 'lightcone/vitest'
-    test('bills', () => expect(billing).toUphold({ save: true, file: 'billing.mjs' }))`,
+  inline: [
+    `import { simulated } from 'lightcone/inline'`,
+    `simulated({ seeds: 2, diagnostics: { 'identical-runs': 'off' } }, async () => expect(isCorrect(true)).toBe(true))`,
+  ],
+  uphold: [`import 'lightcone/vitest'`, `expect(billing).toUphold({ save: true, file: 'billing.mjs' })`],
+  check: [
+    `import { check } from 'lightcone/fast-check'`,
+    `check({ ...billing, title: 'audit', holds: [] }, { save: true, runs: 2, assert: () => expect(isCorrect()).toBe(true) })`,
+  ],
 }
 
 function createProject(): VitestProject {
   const project = new VitestProject()
   cpSync('test/platform/corpus/region/local-day.mjs', join(project.folder, 'billing.mjs'))
-  const header = `import { afterAll, expect, test } from 'vitest'
-    import billing, { isCorrect, midnight } from './billing.mjs'
-    const read = () => new Date(2025, 0).toLocaleString() + new Date(2025, 0).getTime() + midnight.getTime()
-    const before = read()
-    afterAll(() => { if (read() !== before) throw new Error('The region has leaked.') })\n`
-  for (const [name, test] of Object.entries(tests)) project.write(`${name}.test.mjs`, header + test)
+  for (const [name, [entry, call]] of Object.entries(tests))
+    project.write(
+      `${name}.test.mjs`,
+      `${entry}
+      import { beforeAll, describe, expect, test } from 'vitest'
+      import billing, { isCorrect } from './billing.mjs'
+      const read = () => new Date(2025, 0).toLocaleString() + new Date(2025, 0).getTime()
+      beforeAll(() => {
+        const before = read()
+        return () => { if (read() !== before) throw new Error('The region has leaked.') }
+      })
+      describe('billing', () => {
+        if (process.env.BY === 'suite') read()
+        test('bills', () => ${call})
+      })`,
+    )
   return project
 }
 
@@ -48,7 +63,7 @@ describe('a failure from another region', { tags: ['slow', 'posix'] }, () => {
     ['navigator', 'forks'],
   ])('that depends on the %s still fails in the pool %s', (BY, pool) => {
     const errors = expect.stringMatching(/(?:still fails|saved before).*Tokyo and the locale de-DE/)
-    expect(run({ BY }, pool)).toMatchObject([{ errors }, { errors }])
+    expect(run({ BY }, pool)).toMatchObject([{ errors }, { errors }, { errors }])
   })
 
   it.each([
@@ -56,17 +71,27 @@ describe('a failure from another region', { tags: ['slow', 'posix'] }, () => {
     ['date', 'forks'],
   ])('that depended on the %s passes silently once it is fixed', (BY, pool) => {
     const silent = { errors: '', notes: '' }
-    expect(run({ BY, FIXED: '1' }, pool)).toEqual([silent, silent])
+    expect(run({ BY, FIXED: '1' }, pool)).toEqual([silent, silent, silent])
   })
 
   it.each([
     ['a format', { BY: 'format' }, 'forks'],
-    ['a fixture', { BY: 'fixture', FIXED: '1' }, 'forks'],
-    ['a date', { BY: 'date' }, 'forks'],
-    ['a copied date', { BY: 'copy' }, 'threads'],
-  ])('passes with a note if %s from a module has the settings of the machine', (_, env, pool) => {
-    const noted = { errors: '', notes: expect.stringContaining('TZ=Asia/Tokyo LC_ALL=de_DE.UTF-8') }
-    expect(run(env, pool)).toEqual([noted, noted])
+    ['a fixture that fails there', { BY: 'fixture', FIXED: '1' }, 'forks'],
+    ['a number', { BY: 'offset' }, 'threads'],
+    ['a text in a describe block', { BY: 'suite' }, 'forks'],
+  ])('is undecided if a module has computed %s with the machine’s settings', (_, env, pool) => {
+    const errors = expect.stringMatching(
+      /undecided.*\n +TZ=Asia\/Tokyo LC_ALL=de_DE.UTF-8 npx vitest run \w+.test.mjs -t bills/,
+    )
+    expect(run(env, pool)).toMatchObject([{ errors }, { errors }, { errors }])
+  })
+
+  it.each(Object.keys(tests))('is decided by the command that %s prints', (name) => {
+    const env = { ...here, BY: 'date' }
+    const { errors } = project.runTests(env, name).files[name]!
+    const [, TZ, LC_ALL, words] = /TZ=(\S+) LC_ALL=(\S+) npx vitest run (.*)/.exec(errors)!
+    const { files } = project.runTests({ ...env, TZ: TZ!, LC_ALL: LC_ALL! }, ...words!.split(' '))
+    expect(files[name]!.errors).toMatch(/still fails|saved before/)
   })
 
   it.each([
