@@ -39,7 +39,7 @@ describe('a module that loads', { tags: 'slow' }, () => {
       'exports.readHour=()=>[0].map(function(t){return new Date(t).getHours()})',
     )
     project.write('local.cjs', 'new Date(2025, 0, 15)')
-    const header = `const require = process.getBuiltinModule('module').createRequire(import.meta.url)\n`
+    const header = `const require = process.getBuiltinModule('module').createRequire(import.meta.url);\n`
     for (const [index, [body]] of cases.entries()) project.write(`${index}.mjs`, header + body)
     project.write(
       'main.mjs',

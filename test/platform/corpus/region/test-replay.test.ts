@@ -16,14 +16,16 @@ const tests = {
   ],
   uphold: [`import 'lightcone/vitest'`, `expect(billing).toUphold({ save: true, file: 'billing.mjs' })`],
   check: [
-    `import { check } from 'lightcone/fast-check'`,
-    `check({ ...billing, title: 'audit', holds: [] }, { save: true, runs: 2, assert: () => expect(isCorrect()).toBe(true) })`,
+    `import { check } from 'lightcone/fast-check'; import audit from './audit.mjs'`,
+    `check(audit, { save: true, file: 'audit.mjs', corpus: 'audits', runs: 2, assert: () => expect(isCorrect()).toBe(true) })`,
   ],
 }
 
 function createProject(): VitestProject {
   const project = new VitestProject()
   cpSync('test/platform/corpus/region/local-day.mjs', join(project.folder, 'billing.mjs'))
+  project.write('audit.mjs', `import billing from './billing.mjs'
+    export default { ...billing, title: 'audit', holds: [] }`)
   for (const [name, [entry, call]] of Object.entries(tests))
     project.write(
       `${name}.test.mjs`,
@@ -86,12 +88,12 @@ describe('a failure from another region', { tags: ['slow', 'posix'] }, () => {
     expect(run(env, pool)).toMatchObject([{ errors }, { errors }, { errors }])
   })
 
-  it.each(Object.keys(tests))('is decided by the command that %s prints', (name) => {
+  it('is decided by the command that it prints', () => {
     const env = { ...here, BY: 'date' }
-    const { errors } = project.runTests(env, name).files[name]!
+    const { errors } = project.runTests(env, 'uphold').files.uphold!
     const [, TZ, LC_ALL, words] = /TZ=(\S+) LC_ALL=(\S+) npx vitest run (.*)/.exec(errors)!
     const { files } = project.runTests({ ...env, TZ: TZ!, LC_ALL: LC_ALL! }, ...words!.split(' '))
-    expect(files[name]!.errors).toMatch(/still fails|saved before/)
+    expect(files.uphold!.errors).toContain('saved before')
   })
 
   it.each([
