@@ -19,7 +19,6 @@ const outcomes = {
   silent: { errors: '', notes: '' },
   orphaned: { notes: expect.stringContaining('[orphaned-failure:') },
   refused: { errors: expect.stringContaining('No test took') },
-  'names the zone': { errors: '', notes: expect.stringContaining('TZ=UTC') },
   'compares the runs': { errors: '', notes: expect.stringMatching(/Its run.*\[passing-replay:/) },
 }
 
@@ -31,8 +30,8 @@ interface Way {
   readonly expected: readonly (keyof typeof outcomes)[]
 }
 
-const keptLine = ['fails', 'fails', 'fails', 'silent', 'names the zone'] as const
-const passes = ['fails', 'compares the runs', 'names the zone'] as const
+const keptLine = ['fails', 'fails', 'fails', 'silent', 'silent'] as const
+const passes = ['fails', 'compares the runs', 'compares the runs'] as const
 const byOption = ['fails', 'fails', ...passes] as const
 const byVariable = ['fails', 'refused', ...passes] as const
 

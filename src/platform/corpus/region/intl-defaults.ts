@@ -19,7 +19,14 @@ const { Collator, DateTimeFormat } = Intl
 const supportByLocale = new Map<string, boolean>()
 
 function isSupported(locales: unknown, service: IntlService): boolean {
-  const check = () => service.supportedLocalesOf(locales as string).length > 0
+  const check = () => {
+    try {
+      return service.supportedLocalesOf(locales as string).length > 0
+    } catch {
+      // The built-in throws its own error, which belongs to the caller's realm.
+      return true
+    }
+  }
   if (typeof locales !== 'string') return locales !== undefined && check()
   return getOrCreate(supportByLocale, `${service.name} ${locales}`, check)
 }

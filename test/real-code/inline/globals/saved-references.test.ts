@@ -4,9 +4,16 @@ import { pathToFileURL } from 'node:url'
 import { expect, test } from 'vitest'
 import { builtPackage } from '../../../front-ends/cli/built-package.ts'
 
-test('a saved function is detected after other tests, in optimized code', { tags: 'slow' }, () => {
-  const entry = pathToFileURL(join(builtPackage(), 'dist/entries/inline.js'))
-  const script = 'test/real-code/inline/globals/saved-references.mjs'
-  const { status, stderr } = spawnSync(process.execPath, [script, entry.href], { encoding: 'utf8' })
+test.each([
+  ['after other tests, in optimized code', []],
+  ['if another entry point has wrapped Date', ['front-ends/testing/fast-check.js']],
+])('a saved function is detected %s', { tags: 'slow' }, (_, earlierEntries) => {
+  const toUrl = (entry: string) => pathToFileURL(join(builtPackage(), 'dist', entry)).href
+  const args = [
+    ...earlierEntries.map((entry) => `--import=${toUrl(entry)}`),
+    'test/real-code/inline/globals/saved-references.mjs',
+    toUrl('entries/inline.js'),
+  ]
+  const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' })
   expect(status, stderr).toBe(0)
 })
