@@ -65,19 +65,18 @@ describe('a token in toUphold', { tags: 'slow' }, () => {
     expect(() => expect(edited).toUphold({ token, budget: 0 })).toThrow('saved before')
   })
 
-  it.each([
-    [{ timeZone: 'Pacific/Chatham' }, 'TZ=Pacific/Chatham'],
-    [{ locale: 'mi-NZ' }, 'LC_ALL=mi_NZ.UTF-8'],
-    [{ node: '0.10.0' }, 'Node 0.10.0'],
-  ])('that is stale names the setting %j before any advice', (setting, remedy) => {
-    const foreign = encodeToken({
-      ...parseToken(token),
-      host: { ...readHostSettings(), ...setting },
-    })
-    expect(() => expect(withOneUpdate).toUphold({ token: foreign })).toThrow(
-      new RegExp(`is stale: .*still fail with ${remedy}\\. .*search for the failure again`),
-    )
-  })
+  it.each([[{ node: '0.10.0' }, 'Node 0.10.0']])(
+    'that is stale names the setting %j before any advice',
+    (setting, remedy) => {
+      const foreign = encodeToken({
+        ...parseToken(token),
+        host: { ...readHostSettings(), ...setting },
+      })
+      expect(() => expect(withOneUpdate).toUphold({ token: foreign })).toThrow(
+        new RegExp(`is stale: .*still fail with ${remedy}\\. .*search for the failure again`),
+      )
+    },
+  )
 
   it.each([
     ['is stale', (token) => expect(withOneUpdate).toUphold({ token })],

@@ -6,7 +6,15 @@ import { increment, sortBy } from '../../../simulator/data/collections.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 import type { Wait } from '../../../simulator/node/event-describer.ts'
 import type { CodeSource, SourceTracker } from '../../shared/describe/connection-log.ts'
-import { type AsyncCall, type CallContext, type Creation, findOwnCall, formatCall, formatCallSite, type Origin } from '../../shared/describe/origin.ts'
+import {
+  type AsyncCall,
+  type CallContext,
+  type Creation,
+  findOwnCall,
+  formatCall,
+  formatCallSite,
+  type Origin,
+} from '../../shared/describe/origin.ts'
 import { noteSettlement } from '../../shared/describe/unused-timeouts.ts'
 import type { ProjectImage } from '../loader/project-image.ts'
 import type { Coroutine } from '../loop/coroutines.ts'

@@ -22,7 +22,10 @@ export function captureStack(): NodeJS.CallSite[] {
   return captureFrames(FRAMES_MAX, captureFrames)
 }
 
-export function findCallSites(image: ProjectImage, frames: readonly NodeJS.CallSite[]): ProgramSite[] {
+export function findCallSites(
+  image: ProjectImage,
+  frames: readonly NodeJS.CallSite[],
+): ProgramSite[] {
   return frames.flatMap((frame) => findCallSite(image, frame) ?? [])
 }
 

@@ -21,7 +21,10 @@ const cases = [
   [`'a'.localeCompare('b', 'default')`, 'locale'],
   ['navigator.language', 'locale'],
   ['String(new Date(0))', 'timeZone locale'],
-  [`new Date('2025-01-15').getUTCHours() + Date.parse('2025-01-15T00:00Z') + new Date().getTime()`, ''],
+  [
+    `new Date('2025-01-15').getUTCHours() + Date.parse('2025-01-15T00:00Z') + new Date().getTime()`,
+    '',
+  ],
   [`new Date(0).toLocaleString('de-DE', { timeZone: 'UTC' })`, ''],
   [`require('reading')`, ''],
   ['export const later = () => new Date(2025, 0, 15)', ''],

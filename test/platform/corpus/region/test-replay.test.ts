@@ -14,7 +14,10 @@ const tests = {
     `import { simulated } from 'lightcone/inline'`,
     `simulated({ seeds: 2, diagnostics: { 'identical-runs': 'off' } }, async () => expect(isCorrect(true)).toBe(true))`,
   ],
-  uphold: [`import 'lightcone/vitest'`, `expect(billing).toUphold({ save: true, file: 'billing.mjs' })`],
+  uphold: [
+    `import 'lightcone/vitest'`,
+    `expect(billing).toUphold({ save: true, file: 'billing.mjs' })`,
+  ],
   check: [
     `import { check } from 'lightcone/fast-check'; import audit from './audit.mjs'`,
     `check(audit, { save: true, file: 'audit.mjs', corpus: 'audits', runs: 2, assert: () => expect(isCorrect()).toBe(true) })`,
@@ -24,8 +27,11 @@ const tests = {
 function createProject(): VitestProject {
   const project = new VitestProject()
   cpSync('test/platform/corpus/region/local-day.mjs', join(project.folder, 'billing.mjs'))
-  project.write('audit.mjs', `import billing from './billing.mjs'
-    export default { ...billing, title: 'audit', holds: [] }`)
+  project.write(
+    'audit.mjs',
+    `import billing from './billing.mjs'
+    export default { ...billing, title: 'audit', holds: [] }`,
+  )
   for (const [name, [entry, call]] of Object.entries(tests))
     project.write(
       `${name}.test.mjs`,
