@@ -69,7 +69,7 @@ function listMovableFaults(scenario: Scenario, plan: Plan): CallFault[] {
   const faults = plan.faults.flatMap(({ fault }) => (fault.type === 'call' ? fault : []))
   if (services.length === 0 || faults.length === 0) return []
   const ofServices = new FaultModel({ ...scenario, faults: services })
-  if (faults.some((fault) => ofServices.judgeFault({ at: 0, fault }, plan.seed) !== 'allowed'))
+  if (faults.some((fault) => ofServices.judgeFault({ at: 0, fault }, plan.seed) === 'forbidden'))
     return []
   // Once moved, faults could add up to more than `lastFor`, or a delay could outlast `healAt`.
   const lasting = faults.filter(({ action }) => getActionDuration(action) > 0)

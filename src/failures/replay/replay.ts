@@ -1,3 +1,4 @@
+import { withEventCounters } from '../../simulator/kernel/activity.ts'
 import { parseGuidedRunNumber } from '../../search/runs/run-name.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { didYouMean } from '../../simulator/kernel/nearest.ts'
@@ -44,7 +45,7 @@ export function replay(
   failure: FailureRecord,
   options: SimulationOptions = {},
 ): Replay {
-  return replayUnchanged(scenario, adaptFailure(scenario, failure), options)
+  return withEventCounters(options.vitals, () => replayUnchanged(scenario, adaptFailure(scenario, failure), options))
 }
 
 /** Like {@link replay}, for a failure that is already adapted to the scenario. */

@@ -11,13 +11,9 @@ import type { NodeInstance } from '../../simulator/node/instance/node-instance.t
 import type { RuntimeEffect } from '../../simulator/node/runtime-fault-kinds.ts'
 import type { LocalOperation } from '../../simulator/simulation/calls/local-calls.ts'
 import { trapHints } from '../../simulator/simulation/determinism-guard.ts'
-import { captureCallSites, describeCaller } from '../shared/describe/call-sites.ts'
 import type { Boundary } from '../shared/fakes/boundary.ts'
-import type { SourceFile } from '../shared/loader/project-image.ts'
 import { ContinuationCounter } from '../shared/loop/continuation-counter.ts'
-import { type JobOwner, Jobs, nextTick } from '../shared/loop/jobs.ts'
 import { startLocalWork } from '../shared/loop/local-work.ts'
-import type { EmulatedPromise } from '../shared/loop/promise.ts'
 import { TimerClock } from '../shared/loop/timer-clock.ts'
 import { WakeUps } from '../shared/loop/wake-ups.ts'
 import { programHooks } from '../shared/program-hooks.ts'
@@ -28,10 +24,14 @@ import {
   noteSwallowedError,
 } from '../shared/swallowed-errors.ts'
 import { createCodedError } from '../shared/system-error.ts'
+import { captureCallSites, describeCaller } from './describe/call-sites.ts'
 import { findDescriber, type ProgramDescriber } from './describe/program-describer.ts'
 import { EmulationGaps } from './emulation-gaps.ts'
 import type { LaunchConfig } from './launch.ts'
+import type { SourceFile } from './loader/project-image.ts'
+import { type JobOwner, Jobs, nextTick } from './loop/jobs.ts'
 import { LateWakeUps } from './loop/late-wake-ups.ts'
+import type { EmulatedPromise } from './loop/promise.ts'
 import { type Task, TaskQueue } from './loop/task-queue.ts'
 import { ProgramFunction } from './realm/function-constructor.ts'
 import { SharedObjectPatches } from './realm/patches.ts'
@@ -476,7 +476,7 @@ export class EmulatedProcess implements JobOwner {
     this.onEnd = null
     if (exitReason.by !== 'refusal' && exitReason.by !== 'loop') onEnd?.()
     if ('error' in exitReason && exitReason.error instanceof Error && !this.hasExited) {
-      const asyncFrames = this.describer?.notes.calls?.getAsyncFrames(exitReason.error)
+      const asyncFrames = this.describer?.calls?.getAsyncFrames(exitReason.error)
       restoreRealPaths(this.launch.image, exitReason.error, asyncFrames)
       this.boundary?.values.restoreStack(exitReason.error)
     }

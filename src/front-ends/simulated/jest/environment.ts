@@ -6,6 +6,8 @@ import { basename, dirname } from 'node:path'
 import timerPromises from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { libraryRequire } from '../../../platform/compiler/files.ts'
+import { type CurrentTest, setTestFinder } from '../../../platform/corpus/current-test.ts'
+import { observeModuleReads } from '../../../platform/corpus/region/module-reads.ts'
 import { realms } from '../../../platform/corpus/region/region.ts'
 import {
   closeFileScope,
@@ -23,7 +25,6 @@ import {
   leaveHermeticMode,
 } from '../../../real-code/inline/real-sockets/hermetic-mode.ts'
 import { plainRunner } from '../../../real-code/inline/run/test-runner.ts'
-import { type CurrentTest, setTestFinder } from '../../testing/current-test.ts'
 import { bridgeName } from '../checks/assertion-coverage.ts'
 import { installGlobals } from '../globals/install.ts'
 import { watchTestFile } from '../saved/test-file-end.ts'
@@ -148,6 +149,7 @@ export default class LightconeEnvironment extends BaseEnvironment {
         value: (key: unknown) => Reflect.get(globalThis, name)(key),
       })
     realms.add(sandbox)
+    observeModuleReads(sandbox)
     shareBuiltInTypes(sandbox)
     wrapSandbox(sandbox)
     trackSpies(this.moduleMocker)

@@ -5,7 +5,7 @@
 import { basename } from 'node:path'
 import { libraryRequire } from '../../../platform/compiler/files.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
-import { findAddonPackage, isAddonAllowed } from '../../programs/addons/known-addons.ts'
+import { findAddonPackage, isAddonAllowed } from '../../shared/known-addons.ts'
 import { isCalledByLoader } from '../module-loaders.ts'
 import { isInFinishHook } from '../node/finish-hooks.ts'
 import { findCurrentNode, importOrderAdvice } from '../node/incarnation.ts'

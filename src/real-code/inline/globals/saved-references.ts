@@ -6,6 +6,7 @@
 import nodeCrypto from 'node:crypto'
 import type { Runtime } from 'node:inspector'
 import { getHeapStatistics } from 'node:v8'
+import { getUnpatched } from '../../../platform/corpus/region/patches.ts'
 import { findTemporal } from '../../../platform/corpus/region/temporal.ts'
 import { type Incarnation, importOrderAdvice } from '../node/incarnation.ts'
 import { findUndiciAdvice, isDrawingMasks } from '../run/early-undici.ts'
@@ -18,7 +19,7 @@ const temporal = findTemporal(globalThis)
 
 /** Read when this module is loaded, which is before the wrappers are installed. */
 const originals: Readonly<Record<string, unknown>> = {
-  Date,
+  Date: getUnpatched(Date),
   'Date.now': Date.now,
   ...(temporal && { 'Temporal.Now.instant': Reflect.get(temporal.Now, 'instant') }),
   'Math.random': Math.random,

@@ -1,5 +1,5 @@
-import type { Origin } from '../../shared/describe/async-calls.ts'
 import type { EventNotes } from '../../shared/describe/event-notes.ts'
+import type { Origin } from '../../shared/describe/origin.ts'
 import type { CallActivity } from '../../shared/fakes/boundary.ts'
 
 /** Adds a program's calls of fakes to the descriptions of its events. */

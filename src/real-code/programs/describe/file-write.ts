@@ -1,5 +1,5 @@
-import type { Origin } from '../../shared/describe/async-calls.ts'
 import type { Action } from '../../shared/describe/event-notes.ts'
+import type { Origin } from '../../shared/describe/origin.ts'
 import type { ContentChange, Inode } from '../files/inode.ts'
 import {
   formatContents,

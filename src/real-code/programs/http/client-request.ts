@@ -1,5 +1,5 @@
 import { urlToHttpOptions } from 'node:url'
-import { jobs, nextTick } from '../../shared/loop/jobs.ts'
+import { token } from '../../shared/http/token.ts'
 import {
   createAbortError,
   createCodedError,
@@ -7,6 +7,7 @@ import {
 } from '../../shared/system-error.ts'
 import { addListeners } from '../builtins/listeners.ts'
 import { currentProcess } from '../emulated-process.ts'
+import { jobs, nextTick } from '../loop/jobs.ts'
 import { isParserDetached, type Socket } from '../sockets/socket.ts'
 import {
   Agent,
@@ -16,7 +17,7 @@ import {
   type SocketCallback,
   socketTimeout,
 } from './agent.ts'
-import { memoize, token } from './header-fields.ts'
+import { memoize } from './header-fields.ts'
 import { applyHead, completeMessage, IncomingMessage } from './incoming-message.ts'
 import type { HeadersInput } from './outgoing-headers.ts'
 import { closeMessage, OutgoingMessage } from './outgoing-message.ts'

@@ -1,6 +1,5 @@
 import { isIP, type SetKeepAliveOptions } from 'node:net'
 import { activeSample } from '../../../platform/progress/event-sample.ts'
-import { jobs } from '../../shared/loop/jobs.ts'
 import {
   findNodeByAddress,
   getNodeAddress,
@@ -13,6 +12,7 @@ import { noteUnknownHost } from '../../shared/sockets/host-usage.ts'
 import { fromLatin1, toLatin1 } from '../../shared/sockets/packets.ts'
 import type { SocketAddress } from '../../shared/sockets/ports.ts'
 import {
+  type Done,
   parseSocketArgs,
   readIntoBuffer,
   type SocketOptions,
@@ -24,10 +24,9 @@ import { stream } from '../builtins/streams.ts'
 import { timers } from '../builtins/timers.ts'
 import { currentProcess } from '../emulated-process.ts'
 import { handleRef, withHandleRef } from '../loop/handle-ref.ts'
+import { jobs } from '../loop/jobs.ts'
 import type { Task } from '../loop/task-queue.ts'
 import { getPorts } from './process-ports.ts'
-
-export type Done = (error?: Error | null) => void
 
 type WritableState = Readonly<Record<'length' | 'corked' | 'highWaterMark', number>>
 

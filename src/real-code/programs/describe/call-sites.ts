@@ -3,24 +3,17 @@
 import { findPackage, isInstalled } from '../../../platform/compiler/files.ts'
 import { captureFrames } from '../../../platform/corpus/caller.ts'
 import { shorten } from '../../../simulator/data/format.ts'
-import { formatLocation } from '../../../simulator/kernel/stack-frames.ts'
+import { type CallSite, formatCallSite } from '../../shared/describe/origin.ts'
 import type { ProjectImage, SourceFile } from '../loader/project-image.ts'
 import { readRealFile } from '../real-files.ts'
 
-/** A position in a program's source. Lines and columns count from 1. */
-export interface CallSite {
-  readonly source: SourceFile
-  readonly line: number
-  readonly column: number
-  /** Whether the file is the user's own, as opposed to an installed package's. */
-  readonly isOwn: boolean
-}
+type ProgramSite = CallSite & { readonly source: SourceFile }
 
 /** Deep enough to reach the user's code below a framework's middleware. */
 const FRAMES_MAX = 50
 
 /** Returns the program's frames of the current stack, innermost first. */
-export function captureCallSites(image: ProjectImage): CallSite[] {
+export function captureCallSites(image: ProjectImage): ProgramSite[] {
   return findCallSites(image, captureStack())
 }
 
@@ -29,26 +22,20 @@ export function captureStack(): NodeJS.CallSite[] {
   return captureFrames(FRAMES_MAX, captureFrames)
 }
 
-export function findCallSites(image: ProjectImage, frames: readonly NodeJS.CallSite[]): CallSite[] {
+export function findCallSites(
+  image: ProjectImage,
+  frames: readonly NodeJS.CallSite[],
+): ProgramSite[] {
   return frames.flatMap((frame) => findCallSite(image, frame) ?? [])
 }
 
 /** Maps a frame to the program's source; `undefined` if it is not the program's. */
-export function findCallSite(image: ProjectImage, frame: NodeJS.CallSite): CallSite | undefined {
+export function findCallSite(image: ProjectImage, frame: NodeJS.CallSite): ProgramSite | undefined {
   const path = frame.getFileName()
   const source = path ? image.find(path) : undefined
   if (source === undefined) return undefined
   const generated = { line: frame.getLineNumber() ?? 1, column: frame.getColumnNumber() ?? 1 }
   return { source, ...source.compiled.findSource(generated), isOwn: !isInstalled(source.path) }
-}
-
-/** The paths of the user's files that reports have named. The viewer shows excerpts of them. */
-export const reportedFiles = new Set<string>()
-
-/** Formats a site as `store.js:31`, or with its package as `steno/lib/index.js:70`. */
-export function formatCallSite({ source, line, isOwn }: CallSite): string {
-  if (isOwn) reportedFiles.add(source.path)
-  return formatLocation(source.virtualPath, line)
 }
 
 /** Returns sentences that name the code which is calling the runtime, for an error message. */

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { runProgram, writeProject } from '../../programs/inline-programs.ts'
+import { runProgram, writeProject } from '../inline-programs.ts'
 
 /** Runs `main.mjs` as an installed package, and expects what the compiler's output prints. */
 function runBothWays(files: Record<string, string>) {

@@ -1,6 +1,6 @@
 // Which test of vitest or Jest is running, for the tests of scenarios. Neither runner is imported.
 
-import type { TestSelection } from '../../platform/corpus/test-command.ts'
+import type { TestSelection } from './test-command.ts'
 
 export interface CurrentTest extends TestSelection {
   /** Its name after those of its suites. Like `name`, it is unknown among concurrent tests. */
@@ -26,6 +26,12 @@ export function findCurrentTest(): CurrentTest | undefined {
 /** For Jest's environment. */
 export function setTestFinder(find: () => CurrentTest): void {
   findTest = find
+}
+
+/** Whether vitest is loading a test file, or running its `describe` blocks. */
+export function isCollectingTests(): boolean {
+  const worker = Reflect.get(globalThis, '__vitest_worker__')
+  return worker !== undefined && worker.current?.result === undefined
 }
 
 function findVitestTest(): CurrentTest | undefined {
