@@ -1,5 +1,5 @@
-import { withEventCounters } from '../../simulator/kernel/activity.ts'
 import { parseGuidedRunNumber } from '../../search/runs/run-name.ts'
+import { withEventCounters } from '../../simulator/kernel/activity.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { didYouMean } from '../../simulator/kernel/nearest.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
@@ -45,7 +45,9 @@ export function replay(
   failure: FailureRecord,
   options: SimulationOptions = {},
 ): Replay {
-  return withEventCounters(options.vitals, () => replayUnchanged(scenario, adaptFailure(scenario, failure), options))
+  return withEventCounters(options.vitals, () =>
+    replayUnchanged(scenario, adaptFailure(scenario, failure), options),
+  )
 }
 
 /** Like {@link replay}, for a failure that is already adapted to the scenario. */

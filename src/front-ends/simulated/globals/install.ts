@@ -1,6 +1,6 @@
 import { syncBuiltinESMExports } from 'node:module'
-import { wrapRaces } from '../../../real-code/inline/checks/continuations.ts'
 import { observeModuleReads } from '../../../platform/corpus/region/module-reads.ts'
+import { wrapRaces } from '../../../real-code/inline/checks/continuations.ts'
 import { observeAssertionErrors } from '../../../real-code/inline/checks/hidden-failures.ts'
 import { guardAddons } from '../../../real-code/inline/globals/addons.ts'
 import { wrapAssertions } from '../../../real-code/inline/globals/assertions.ts'
