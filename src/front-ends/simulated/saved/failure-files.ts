@@ -21,7 +21,7 @@ import { UsageError } from '../../../simulator/kernel/errors.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
 import type { CallName } from '../jest/jest-state.ts'
 import { identifyTestRunner } from '../scheduling/test-runners.ts'
-import { classifyOwner } from './request-owner.ts'
+import { classifyOwner } from '../../testing/request-owner.ts'
 
 const slugLengthMax = 60
 

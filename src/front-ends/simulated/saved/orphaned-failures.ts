@@ -17,7 +17,7 @@ import { pluralize } from '../../../simulator/kernel/number-format.ts'
 import { findCurrentTest } from '../../testing/current-test.ts'
 import { type DeclaredTest, formatCallTitle } from '../jest/jest-state.ts'
 import { type FailureFiles, formatFolderName } from './failure-files.ts'
-import { findPackage, listFiles, listSubfolders, ProjectFiles } from './project-files.ts'
+import { findPackage, listFiles, listSubfolders, ProjectFiles } from '../../testing/project-files.ts'
 
 /** A test that has not run is taken to call `simulated` at most this often. */
 const callsPerTestMax = 100

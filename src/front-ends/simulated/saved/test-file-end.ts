@@ -22,7 +22,7 @@ import { identifyTestRunner } from '../scheduling/test-runners.ts'
 import { findVitestFile } from '../vitest/vitest-file.ts'
 import type { FailureFiles } from './failure-files.ts'
 import { findOrphanedFailures } from './orphaned-failures.ts'
-import { ProjectFiles } from './project-files.ts'
+import { ProjectFiles } from '../../testing/project-files.ts'
 
 interface Call {
   readonly files: FailureFiles

@@ -3,9 +3,9 @@
 
 import { realpathSync } from 'node:fs'
 import { basename, sep } from 'node:path'
-import { locateOwnerFile } from '../../../platform/corpus/inline-failure.ts'
-import type { NamedFailure } from '../../../platform/corpus/named-replay.ts'
-import { projectFolder } from '../../../platform/corpus/project.ts'
+import { locateOwnerFile } from '../../platform/corpus/inline-failure.ts'
+import type { NamedFailure } from '../../platform/corpus/named-replay.ts'
+import { projectFolder } from '../../platform/corpus/project.ts'
 import { ProjectFiles } from './project-files.ts'
 
 /**

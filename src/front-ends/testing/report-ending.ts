@@ -1,12 +1,12 @@
 // Tells the reader of a log how to repeat a failure, without any file of the machine that found it.
 
-import type { FailureRecord } from '../../../failures/replay/failure-record.ts'
-import { formatTestCommand, replayVariable } from '../../../platform/corpus/inline-failure.ts'
-import { formatRegion } from '../../../platform/corpus/region/region.ts'
-import { encodeTokenWithOriginal } from '../../../platform/corpus/token-original.ts'
-import { formatSeedArgument, parseRunName } from '../../../search/runs/run-name.ts'
-import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
-import { savedNote } from '../../testing/explained-failure.ts'
+import type { FailureRecord } from '../../failures/replay/failure-record.ts'
+import { formatTestCommand, replayVariable } from '../../platform/corpus/inline-failure.ts'
+import { formatRegion } from '../../platform/corpus/region/region.ts'
+import { encodeTokenWithOriginal } from '../../platform/corpus/token-original.ts'
+import { formatSeedArgument, parseRunName } from '../../search/runs/run-name.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { savedNote } from './explained-failure.ts'
 
 /** Fits a command line of every shell, and a screen beside the report. */
 const tokenLengthMax = 2_000

@@ -1,8 +1,8 @@
 import { lateMessages, ms, serviceFaults } from 'lightcone'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { expect, it } from 'vitest'
-import { parseToken } from '../../../../src/platform/corpus/token.ts'
-import { catchFailure } from '../../../real-code/inline/run-once.ts'
+import { parseToken } from '../../../src/platform/corpus/token.ts'
+import { catchFailure } from '../../real-code/inline/run-once.ts'
 
 async function ping(sim: Sim) {
   sim.node('server', (node) => node.onMessage(() => 'pong'))

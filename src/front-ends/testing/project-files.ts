@@ -1,6 +1,6 @@
 import { type Dirent, existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { defaultCorpusName } from '../../../platform/corpus/inline-failure.ts'
+import { defaultCorpusName } from '../../platform/corpus/inline-failure.ts'
 
 /** Bounds the cost for each test file in a large project. */
 const defaultFoldersMax = 1_000
