@@ -9,9 +9,10 @@
  */
 
 import { installGlobals } from '../front-ends/simulated/globals/install.ts'
-import { watchForSkippedReplay } from '../front-ends/simulated/saved/test-file-end.ts'
+import { findJobChannel } from '../front-ends/simulated/jobs/job-messages.ts'
 import { observeTestRunners } from '../front-ends/simulated/scheduling/test-runners.ts'
 import { liftTimeoutForDebugger } from '../front-ends/testing/step-debugging.ts'
+import { watchForSkippedReplay } from '../front-ends/testing/test-file-end.ts'
 
 export type { SimulatedResult } from '../front-ends/simulated/inline-campaign.ts'
 export { simulated } from '../front-ends/simulated/simulated.ts'
@@ -24,5 +25,5 @@ export type { NodeHandle, Sim, SimNode } from '../real-code/inline/sim-interface
 
 installGlobals()
 observeTestRunners()
-watchForSkippedReplay()
+if (!findJobChannel()) watchForSkippedReplay()
 liftTimeoutForDebugger()

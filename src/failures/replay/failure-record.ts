@@ -35,13 +35,15 @@ export interface FailureRecord extends MessageSummary {
   readonly scenario: string
   /** For an inline test, its name in the test runner. */
   readonly test?: string
+  /** @internal For the failure of a scenario, the call that found it; see `TestCall`. */
+  readonly testCall?: string
   /** The path of the test's file in the project. Absent in older records. */
   readonly testPath?: string
   /** For a test without the option `title`, its name after those of its suites. */
   readonly testTitle?: string
   /** If several inline tests of a file have one title, which of them this is, from 1. */
   readonly sameTitle?: { readonly position: number; readonly count: number } | undefined
-  /** For an inline test that did not run under vitest. `node` is node:test, or a script. */
+  /** For a test that did not run under vitest. `node` is node:test, or a script. */
   readonly testRunner?: 'jest' | 'mocha' | 'node'
   /** With a database, the versions of the servers and of Node.js, on which the hash depends. */
   readonly versions?: readonly string[]
@@ -140,10 +142,11 @@ function validateFailure(value: unknown, where: string): FailureRecord {
       throw new UsageError(
         `Expected "${field}" in ${where} to be a string, got ${JSON.stringify(record![field])}.`,
       )
-  if (!['undefined', 'string'].includes(typeof record!.testPath))
-    throw new UsageError(
-      `Expected "testPath" in ${where} to be a string, got ${JSON.stringify(record!.testPath)}.`,
-    )
+  for (const field of ['testPath', 'testCall'] as const)
+    if (!['undefined', 'string'].includes(typeof record![field]))
+      throw new UsageError(
+        `Expected "${field}" in ${where} to be a string, got ${JSON.stringify(record![field])}.`,
+      )
   validatePlan(record!.plan, 'plan', where)
   if (record!.original !== undefined) validatePlan(record!.original, 'original', where)
   if (record!.trail !== undefined && !isTrail(record!.trail))

@@ -3,12 +3,13 @@
 // `entries`, because tools import all of those.
 
 import { enterHermeticMode } from '../../real-code/inline/real-sockets/hermetic-mode.ts'
+import { watchForSkippedReplay } from '../testing/test-file-end.ts'
 import { installGlobals } from './globals/install.ts'
-import { watchForSkippedReplay } from './saved/test-file-end.ts'
+import { findJobChannel } from './jobs/job-messages.ts'
 import { observeTestRunners } from './scheduling/test-runners.ts'
 
 installGlobals()
 enterHermeticMode('lightcone/hermetic')
 observeTestRunners()
 // Under vitest's `isolate: false`, only setup files are evaluated again for each test file.
-watchForSkippedReplay()
+if (!findJobChannel()) watchForSkippedReplay()

@@ -65,7 +65,6 @@ import { FailureHandler } from './report/failure-handler.ts'
 import { printOutput } from './report/failure-report.ts'
 import { TestProgress } from './report/test-progress.ts'
 import type { FailureFiles } from './saved/failure-files.ts'
-import { formatSeedLiteral } from '../testing/report-ending.ts'
 import { runReplayStage } from './saved/replay-stage.ts'
 import { CampaignForecast } from './scheduling/campaign-forecast.ts'
 import { CampaignLimits } from './scheduling/campaign-limits.ts'
@@ -145,7 +144,7 @@ export class InlineCampaign {
       outerProperty,
       diagnostics: this.diagnostics,
       keptRunsMax: this.limits.keptRunsMax,
-      searchOptions: this.limits.formatOptions(),
+      searchOptions: this.limits.options,
       repeat: ({ plan }) => this.execute({ plan }),
       requireRepeatable: (run) => this.requireRepeatable(run),
       stopJobs: () => this.jobs?.stop(),
@@ -478,5 +477,5 @@ export class InlineCampaign {
 }
 
 function describeSeed({ plan: { seed } }: Run): string {
-  return `${formatRunSubject(seed)} fails. To run it alone, add the option seed: ${formatSeedLiteral(seed)}.`
+  return `${formatRunSubject(seed)} fails.`
 }

@@ -95,6 +95,7 @@ export function simulateVariants(
     files.hasTitle || (save !== true && typeof corpus !== 'string'),
     "simulated() cannot tell which test called it, and so cannot save failures. Add the option title: '…'.",
   )
+  const searched = { ...options, ...files.takeSearch() }
   const userFiles = listUserFiles(call?.file)
   for (const file of userFiles) callingFiles.add(file)
   // A suite catches the errors of an adapter on purpose, and checks them against its model.
@@ -128,7 +129,7 @@ export function simulateVariants(
         hooks,
         testFiles,
       })
-      const campaign = new InlineCampaign(inline, files, options, coverage, outerProperty)
+      const campaign = new InlineCampaign(inline, files, searched, coverage, outerProperty)
       return yield* jobChannel
         ? serveRuns(jobChannel, campaign.earlyRuns)
         : campaign.run(jobSettings)

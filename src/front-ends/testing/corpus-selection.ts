@@ -11,10 +11,10 @@ import { dirname, join, relative, resolve, sep } from 'node:path'
 import {
   corpusSubfolder,
   readCorpus,
-  type SavedFailure,
   type UnreadableFile,
 } from '../../platform/corpus/corpus.ts'
-import { formatTestCommand, readDebuggedFailure } from '../../platform/corpus/inline-failure.ts'
+import { formatTestCommand } from '../../platform/corpus/inline-failure.ts'
+import type { NamedFailure } from '../../platform/corpus/named-replay.ts'
 import {
   findScenarioFile,
   formatPath,
@@ -26,10 +26,10 @@ import { findExportedScenarios } from './exported-scenarios.ts'
 import { readDefinition, type ScenarioLocation } from './scenario-file.ts'
 
 /** A saved failure that belongs, or may belong, to the scenario under test. */
-export interface SelectedFailure extends SavedFailure {
+export interface SelectedFailure extends NamedFailure {
   /** False if the failure may belong to another scenario and is replayed tentatively. */
   readonly isCertain: boolean
-  /** Set if the environment names it, for a debugger. */
+  /** Set if the environment names it. It is then the only one. */
   readonly isRequested?: true
   /** Whether the scenario file that it names has gone. */
   readonly isOrphaned: boolean
@@ -56,16 +56,11 @@ export function selectSavedFailures(
 ): Selection {
   const saved: SelectedFailure[] = []
   const unreadable: UnreadableFile[] = []
-  const requested = readDebuggedFailure()
-  if (requested)
-    saved.push({
-      path: 'a token',
-      ...requested,
-      isCertain: false,
-      isRequested: true,
-      isOrphaned: false,
-      declared: location.declared,
-    })
+  const { call, declared } = location
+  if (call?.request) {
+    saved.push({ ...call.request, isCertain: true, isRequested: true, isOrphaned: false, declared })
+    return { saved, unreadable }
+  }
   if (corpus === false) return { saved, unreadable }
   const allRoots = listProjectRoots(location)
   const loaded = findExportedScenarios()
@@ -91,22 +86,26 @@ export function selectSavedFailures(
     return isInline && (ownPaths.length > 0 || (title !== null && title !== scenario.title))
   }
 
-  for (const [folder, roots] of listCorpora(allRoots, corpus)) {
+  const corpora = listCorpora(allRoots, corpus)
+  if (call && corpus === undefined && isFolder(call.corpus)) corpora.set(call.corpus, [])
+  for (const [folder, roots] of corpora) {
     const ownName = roots.includes(realpathSync(projectFolder())) ? location.name : null
     const classify = (name: string) => {
       const paths = roots.flatMap((root) => findScenarioFile(root, name) ?? [])
       const own = paths.find((path) => ownPaths.includes(path))
-      const isCertain = own !== undefined || name === ownName
+      const isCertain = own !== undefined || name === ownName || name === call?.name
       const path = own ?? paths[0]
       return { path, isCertain, isSelected: isCertain || path === undefined || !isForeign(path) }
     }
     const contents = readCorpus(folder)
     for (const entry of contents.saved) {
       const { path, isCertain, isSelected } = classify(entry.failure.scenario)
-      // Inline tests have no scenario file.
-      const isOrphaned = path === undefined && formatTestCommand(entry.failure, '') === null
-      const declared = loaded.get(path ?? '') ?? location.declared
-      if (isSelected) saved.push({ ...entry, isCertain, isOrphaned, declared })
+      const isOfTest = formatTestCommand(entry.failure, '') !== null
+      // That of an inline test.
+      if (isOfTest && entry.failure.testCall === undefined) continue
+      const isOrphaned = path === undefined && !isOfTest
+      if (isSelected)
+        saved.push({ ...entry, isCertain, isOrphaned, declared: loaded.get(path ?? '') ?? declared })
     }
     // An unreadable file can be attributed only by its folder, and may not be a saved failure at
     // all.
@@ -114,8 +113,9 @@ export function selectSavedFailures(
       const { path, isSelected } = classify(
         relative(folder, dirname(entry.path)).split(sep).join('/'),
       )
-      const isInOwnFolder =
-        ownName !== null && dirname(entry.path) === corpusSubfolder(folder, ownName)
+      const isInOwnFolder = [ownName, call?.name].some(
+        (name) => name && dirname(entry.path) === corpusSubfolder(folder, name),
+      )
       if (isInOwnFolder || (isSelected && path !== undefined)) unreadable.push(entry)
     }
   }

@@ -1,5 +1,7 @@
-// Which test of vitest or Jest is running, for the tests of scenarios. Neither runner is imported.
+// Which test is running. No test runner is imported.
 
+import { executionAsyncResource } from 'node:async_hooks'
+import { libraryRequire } from '../../platform/compiler/files.ts'
 import type { TestSelection } from '../../platform/corpus/test-command.ts'
 
 export interface CurrentTest extends TestSelection {
@@ -9,18 +11,40 @@ export interface CurrentTest extends TestSelection {
   readonly titles: readonly string[]
   /** Identifies this run of the file. */
   readonly fileRun: object
+  /** Differs when the runner retries or repeats the test. */
+  readonly attempt?: string
 }
 
 interface VitestTask {
   readonly name: string
   readonly suite?: VitestTask
   readonly tasks?: readonly VitestTask[]
+  readonly result?: { readonly retryCount?: number; readonly repeatCount?: number }
 }
+
+/** A test or a hook. */
+interface MochaRunnable {
+  readonly type: string
+  readonly title: string
+  readonly file?: string
+  readonly timedOut: boolean
+  titlePath(): string[]
+  currentRetry(): number
+}
+
+/** The latest that mocha has started. */
+export let mochaRunnable: MochaRunnable | undefined
 
 let findTest = findVitestTest
 
+/** Returns `undefined` outside vitest and Jest, which alone reveal all tests of a file. */
 export function findCurrentTest(): CurrentTest | undefined {
   return findTest()
+}
+
+/** Under any test runner, or in a plain script. */
+export function describeRunningTest(): CurrentTest {
+  return findTest() ?? findMochaTest() ?? findNodeTest()
 }
 
 /** For Jest's environment. */
@@ -39,8 +63,79 @@ function findVitestTest(): CurrentTest | undefined {
     name: test?.name,
     title: test && getTitle(test),
     titles: current?.file ? listTests(current.file).map(getTitle) : [],
-    fileRun: current?.file ?? {},
+    fileRun: current?.file ?? process,
+    attempt: identifyAttempt(current ?? {}),
   }
+}
+
+export function identifyAttempt({ result }: Pick<VitestTask, 'result'>): string {
+  return `${result?.retryCount} ${result?.repeatCount}`
+}
+
+/** mocha tells a library nothing about its tests. Must be called before the first one starts. */
+export function observeMocha(): void {
+  for (const [path, module] of Object.entries(libraryRequire.cache)) {
+    if (!/[\\/]mocha[\\/]lib[\\/]mocha\.c?js$/.test(path) || !module?.exports.Runnable) continue
+    const { prototype } = module.exports.Runnable
+    prototype.run = new Proxy(prototype.run, {
+      apply(run, runnable: MochaRunnable, args) {
+        mochaRunnable = runnable
+        return Reflect.apply(run, runnable, args)
+      },
+    })
+  }
+}
+
+function findMochaTest(): CurrentTest | undefined {
+  if (mochaRunnable === undefined) return undefined
+  const test = mochaRunnable.type === 'test' ? mochaRunnable : undefined
+  const args = process.argv.slice(2)
+  const isFlag = (arg = '') => arg.startsWith('-')
+  return {
+    runner: 'mocha',
+    file: mochaRunnable.file ?? '',
+    name: test?.title,
+    title: test?.titlePath().join(' > '),
+    titles: [],
+    fileRun: process,
+    attempt: `${mochaRunnable.currentRetry()}`,
+    // The other arguments select test files.
+    flags: args.filter((arg, index) => isFlag(arg) || isFlag(args[index - 1])),
+  }
+}
+
+export function usesNodeTest(): boolean {
+  const loaded: string[] = Reflect.get(process, 'moduleLoadList') ?? []
+  return 'NODE_TEST_CONTEXT' in process.env || loaded.includes('NativeModule test')
+}
+
+/** `node --test` passes all options of Node.js to a file's process. These decide how it loads. */
+const loadingFlag = /^--(?:import|require|conditions|env-file[\w-]*)=|^--experimental-(?!addon)/
+
+function findNodeTest(): CurrentTest {
+  const context = usesNodeTest() ? libraryRequire('node:test').getTestContext?.() : undefined
+  // A filter finds a subtest only through the test that creates it.
+  let { parent } = Object(executionAsyncResource())
+  while (parent?.constructor.name === 'Suite') parent = parent.parent
+  const title: string | undefined = context?.fullName
+  const isChild = 'NODE_TEST_CONTEXT' in process.env
+  return {
+    runner: 'node',
+    file: process.argv[1] ?? '',
+    name: parent?.parent === null ? context?.name : title?.split(' > ')[0],
+    title,
+    titles: [],
+    fileRun: process,
+    flags: isChild ? process.execArgv.filter((flag) => loadingFlag.test(flag)) : listOwnFlags(),
+  }
+}
+
+/** Without the filter and the debugger of an earlier command. */
+function listOwnFlags(): string[] {
+  return process.execArgv.filter(
+    (flag, index, flags) =>
+      !/^--(?:inspect|test-name-pattern)/.test(flag) && flags[index - 1] !== '--test-name-pattern',
+  )
 }
 
 export function getTitle({ name, suite }: VitestTask): string {

@@ -3,20 +3,18 @@ import { createRecordFromExplanation } from '../../failures/recording/create-fai
 import type { FailureRecord } from '../../failures/replay/failure-record.ts'
 import { createRunCache } from '../../failures/shrink/run-cache.ts'
 import { restrictToProperty } from '../../failures/trials/trial-runner.ts'
-import { createFailureSource } from '../../platform/corpus/host.ts'
-import { projectFolder } from '../../platform/corpus/project.ts'
-import { createReplayArgument, tokenLengthMax } from '../../platform/corpus/replay-argument.ts'
-import { encodeTokenWithOriginal } from '../../platform/corpus/token-original.ts'
+import type { SearchOptions } from '../../platform/corpus/token.ts'
 import { locateSteps } from '../../platform/runner/debugger/step-methods.ts'
 import { formatExplanationHints } from '../../platform/runner/reports/budgeted-explanation.ts'
-import { formatCommand } from '../../platform/shell-command.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { addHiddenValuesNote } from '../../simulator/trace/credentials.ts'
 import type { ReportOptions } from './failure-options.ts'
-import { FailurePublisher, type SavedFile } from './failure-publisher.ts'
+import { FailurePublisher } from './failure-publisher.ts'
 import { type Palette, plainPalette } from './palette.ts'
-import { formatStepNote, readRequestedStep } from './step-debugging.ts'
+import { formatEnding } from './report-ending.ts'
+import type { ScenarioCall } from './scenario-call.ts'
+import { readRequestedStep } from './step-debugging.ts'
 
 /**
  * A plan (a run's inputs: faults, operations and seed) that violates a property of its scenario,
@@ -28,18 +26,15 @@ export interface FailingPlan {
   readonly property: string
   /** A sentence that describes how the failure was found, such as how many seeds fail. */
   readonly found?: string
-  /** The options of `toUphold` that find it again, as source code. */
-  readonly searchOptions?: string
+  /** The options that find it again, unless the test's own do. */
+  readonly search?: SearchOptions
   /** Further failures, or none to search for some. The one that shrinks best is reported. */
   readonly others?: readonly Plan[]
   /** Whether the plan is reported without further shrinking. */
   readonly keepsPlan?: boolean
-  /** Whether the test may find another failure next time. */
-  readonly isRandom?: boolean
-  /** Whether the scenario itself declares the property. */
-  readonly isDeclared: boolean
-  /** The name by which the command line finds the scenario; `null` when it has none. */
-  readonly file: string | null
+  /** Whether it comes from a file. */
+  readonly isSaved?: boolean
+  readonly call: ScenarioCall
 }
 
 /** A shrunk failure with its explanation. */
@@ -48,21 +43,18 @@ export interface ExplainedFailure {
   readonly record: FailureRecord
   /**
    * Publishes the report: the violation, how often it occurs, the minimal counterexample, the
-   * relevant events, and how to replay it. Unless the failure is saved in a file, adds an assertion
-   * to paste into a test.
-   * @param replayed The file that already has the failure.
+   * relevant events, and how to replay it.
    */
-  readonly text: (palette?: Palette, replayed?: SavedFile) => string
+  readonly text: (palette?: Palette) => string
 }
 
 /** Announces a failure before it is shrunk, and saves it in `corpus` if that is given. */
 export function announcePlan(
-  { scenario, plan, property, found, file }: FailingPlan,
+  { scenario, plan, property, found, call }: FailingPlan,
   corpus?: string,
 ): FailurePublisher {
   const publisher = new FailurePublisher(scenario, createRunCache(scenario, property))
-  const source = createFailureSource(file ?? placeholderFileName)
-  publisher.announce(publisher.recordFailure(plan, property, source), found, corpus)
+  publisher.announce(publisher.recordFailure(plan, property, call.source), found, corpus)
   return publisher
 }
 
@@ -71,7 +63,7 @@ export function explainFailure(
   options: ReportOptions = {},
   publisher = announcePlan(failing),
 ): ExplainedFailure {
-  const { scenario, plan, property, found, file, others, keepsPlan } = failing
+  const { scenario, plan, property, found, call, others, keepsPlan, search = {} } = failing
   const { budget, full = false } = options
   const explanation = publisher.shrink(scenario, plan, property, {
     isShrunk: keepsPlan,
@@ -79,7 +71,9 @@ export function explainFailure(
     others,
   })
   const record: FailureRecord = {
-    ...createRecordFromExplanation(explanation, createFailureSource(file ?? placeholderFileName)),
+    ...createRecordFromExplanation(explanation, call.source),
+    // A failure that is shrunk once more keeps its first original.
+    ...call.source,
     ...(keepsPlan && { isShrunk: true }),
   }
   const hasLooped = publisher.loopLimit.isExhausted
@@ -89,11 +83,10 @@ export function explainFailure(
   })
   return {
     record,
-    text(palette = plainPalette, replayed) {
+    text(palette = plainPalette) {
       const sections = listSections(explanation, full).toSpliced(1, 0, found ?? '')
-      const published = publisher.publish(record, { scenario, explanation }, sections)
-      const { paragraphs, link, problems, isStorable, saved = replayed } = published
-      const isRepeatable = budget === undefined && (saved !== undefined || !failing.isRandom)
+      const { paragraphs, ...publication } = publisher.publish(record, { scenario, explanation }, sections)
+      const offersSaving = call.offersSaving && !failing.isSaved
       const report = [
         ...paragraphs,
         hasLooped && loopNote,
@@ -102,71 +95,15 @@ export function explainFailure(
           options,
           'options',
         ),
-        link,
-        formatStepNote(located, isRepeatable ? {} : { failure: record }),
-        saved?.isNew && savedNote,
-        ...problems,
-        ...(saved
-          ? [formatReplayCommand([saved.path, saved.scenarioFile ?? []].flat(), file)]
-          : isStorable
-            ? formatReplayHints(failing, record, publisher)
-            : []),
+        formatEnding(record, { ...publication, scenario, call, located, search, offersSaving }),
       ]
       return colorize(addHiddenValuesNote(report.filter(Boolean).join('\n\n')), palette)
     },
   }
 }
 
-function formatReplayHints(
-  { scenario, searchOptions, isDeclared, file }: FailingPlan,
-  record: FailureRecord,
-  publisher: FailurePublisher,
-): string[] {
-  const { property } = record
-  const token = encodeTokenWithOriginal(scenario, record, tokenLengthMax)
-  const target = createReplayArgument(token, projectFolder(), () =>
-    publisher.addScheduleAndSteps(record),
-  )
-  const command = file === null ? [target, placeholderFileName] : [target]
-  const needsFile = target !== token
-  const optionsText = needsFile ? '{ replay: pathOfTheCopy }' : '{ token: theTokenAbove }'
-  const assertion = `expect(myScenario).toUphold(${isDeclared ? quote(property) : 'myProperty'}, ${optionsText})`
-  const replayHint = isDeclared
-    ? formatReplayCommand(command, file)
-    : `To see it again, event by event, add the property to the holds list of the scenario:\n  ${formatCommand('replay', ...command)}`
-  return [
-    replayHint,
-    `To keep it, ${needsFile ? 'copy that file to your project, and ' : ''}add this line to a test, with your own variable names:\n  ${assertion}`,
-    // The file may not outlive a job of continuous integration, unlike its log.
-    ...(needsFile && searchOptions
-      ? [`Without that file, the same code finds it again with { ${searchOptions} }.`]
-      : []),
-  ]
-}
-
 const loopNote =
   'A handler loops for ever in some variations of this run, so their search ended early. No budget changes that.'
-
-/** Precedes a command that has the file's path. */
-export const savedNote = 'Saved as the file below, which is replayed first from now on.'
-
-/** The file name shown for a scenario that has no file of its own. */
-export const placeholderFileName = 'my-scenario.ts'
-
-/** Formats the paragraph with the `replay` command for the given arguments. */
-export function formatReplayCommand(
-  args: readonly string[],
-  file: string | null,
-  purpose = 'To see it again, event by event',
-): string {
-  const condition =
-    file === null ? `, with the scenario exported by default from ${placeholderFileName}` : ''
-  return `${purpose}, or with --report run.html as a page${condition}:\n  ${formatCommand('replay', ...args)}`
-}
-
-function quote(text: string): string {
-  return `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`
-}
 
 /**
  * Colours violations (marked ✗), headings (unindented, ending in a colon) and leading timestamps.

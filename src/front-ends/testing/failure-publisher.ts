@@ -40,8 +40,6 @@ import { announceFailure, createProgressPrinter } from './shrinking-progress.ts'
 export interface SavedFile {
   readonly path: string
   readonly isNew: boolean
-  /** The scenario's file, if the command line would not find it by the saved name. */
-  readonly scenarioFile?: string
 }
 
 /** The defaults are those of a scenario's test. */
@@ -58,14 +56,14 @@ interface Page {
   readonly notLive?: string
 }
 
-interface Publication {
+export interface Publication {
   readonly paragraphs: string[]
   readonly saved: SavedFile | undefined
   /** Says why the failure was not saved, or has no token. */
   readonly problems: string[]
   /** False if no file or token would repeat it. */
   readonly isStorable: boolean
-  /** The line that links to the page, or says why there is none. */
+  /** The URL of the page, or a sentence that says why there is none. */
   readonly link: string
 }
 
@@ -204,7 +202,7 @@ export class FailurePublisher {
       name = record.scenario,
       key = `${scenario.title} ${property} ${hash}`,
       userFiles = [],
-      notLive = 'A test wrote it. For a page with the code, run its replay command with --report.',
+      notLive = 'A test wrote it. For a page with the code, pass its token to lightcone replay with --report.',
     } = page
     try {
       const { plan, violation } = explanation
@@ -225,7 +223,7 @@ export class FailurePublisher {
       const path = join(folder, `${basename(name)}-${digest(key)}.html`)
       mkdirSync(folder, { recursive: true })
       writeFileAtomically(path, html, 'the page', { isShared: true })
-      return `Trace viewer: ${pathToFileURL(path)}`
+      return pathToFileURL(path).href
     } catch (error) {
       return `No report was written: ${getErrorMessage(error)}`
     }

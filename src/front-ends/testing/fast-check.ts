@@ -1,4 +1,7 @@
 // The public exports of `lightcone/fast-check`.
+import { observeMocha } from './current-test.ts'
+import { watchForSkippedReplay } from './test-file-end.ts'
+
 export { check } from './fast-check/check.ts'
 export type { CheckOptions } from './fast-check/check-options.ts'
 export { type FaultScheduleConstraints, faultSchedules } from './fast-check/fault-schedules.ts'
@@ -16,3 +19,6 @@ export {
 export { type PinnedNetworkConstraints, pinnedNetworks } from './fast-check/pinned-networks.ts'
 export { drawnFaults, type PlanConstraints, plans } from './fast-check/plans.ts'
 export { seeds } from './fast-check/seeds.ts'
+
+observeMocha()
+watchForSkippedReplay()

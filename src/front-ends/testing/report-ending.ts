@@ -1,57 +1,58 @@
-// Tells the reader of a log how to repeat a failure, without any file of the machine that found it.
+// The last lines of a failing test's report: how to replay, debug, keep and view the failure. The
+// command needs no file of the machine that found it.
 
 import type { FailureRecord } from '../../failures/replay/failure-record.ts'
-import { formatTestCommand, replayVariable } from '../../platform/corpus/inline-failure.ts'
-import { formatRegion } from '../../platform/corpus/region/region.ts'
+import { replayVariable } from '../../platform/corpus/inline-failure.ts'
+import {
+  formatWithVariables,
+  getRunnerVariables,
+} from '../../platform/corpus/test-command.ts'
+import { encodeSearchToken, type SearchOptions } from '../../platform/corpus/token.ts'
 import { encodeTokenWithOriginal } from '../../platform/corpus/token-original.ts'
-import { formatSeedArgument, parseRunName } from '../../search/runs/run-name.ts'
+import type { LocatedSteps } from '../../platform/runner/debugger/step-methods.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { savedNote } from './explained-failure.ts'
+import type { Publication } from './failure-publisher.ts'
+import { formatStepNote, listCommand } from './step-debugging.ts'
+import type { TestCall } from './test-call.ts'
 
 /** Fits a command line of every shell, and a screen beside the report. */
 const tokenLengthMax = 2_000
 
-interface Discovery {
+interface Ending extends Omit<Publication, 'paragraphs'> {
   readonly scenario: Scenario
-  /** The seed label of the run before it was shrunk. */
-  readonly seed: string
-  /** The options that determine the test's systematic runs; `null` if it was given its run. */
-  readonly searchOptions: string | null
-  /** False if nothing tells the test from the others in its file. */
-  readonly hasTitle: boolean
-  readonly savedPath: string | undefined
+  readonly call: TestCall
+  readonly located: LocatedSteps
+  /** The options with which the test finds the failure again. By default, its own do. */
+  readonly search?: SearchOptions
+  /** Whether the option `save` would keep the failure. */
+  readonly offersSaving: boolean
 }
 
-/** Returns lines for the failure's report. */
-export function formatReplayAdvice(record: FailureRecord, discovery: Discovery): string[] {
-  const { seed, searchOptions, hasTitle, savedPath } = discovery
-  const formatReplay = (purpose: string, target: string) => {
-    if (!hasTitle) return `${purpose}, add this option:\n  replay: '${target}'`
-    const command = record.test && formatTestCommand(record, target)
-    return command
-      ? `${purpose}:\n  ${command}`
-      : `${purpose}, set this environment variable:\n  ${replayVariable}=${target}`
+export function formatEnding(record: FailureRecord, ending: Ending): string {
+  const { call, located, saved, problems, isStorable, link } = ending
+  const given = call.hasTakenRequest ? process.env[replayVariable] : undefined
+  const target = given ?? (isStorable ? createToken(record, ending) : undefined)
+  const variables = {
+    ...(target && { [replayVariable]: target }),
+    ...getRunnerVariables(call.test.runner),
   }
-  const lines =
-    savedPath === undefined ? [] : [savedNote, formatReplay('To run it alone', savedPath)]
-  if (searchOptions === null) return lines
-  const token = encodeTokenWithOriginal(discovery.scenario, record, tokenLengthMax)
-  if (token.length <= tokenLengthMax)
-    return [
-      ...(savedPath === undefined
-        ? []
-        : [`Saved as ${savedPath}, which is replayed first from now on.`]),
-      formatReplay('To run it alone, in any checkout', token),
-    ]
-  // All systematic runs of a test have one label.
-  const options =
-    parseRunName(seed)?.kind === 'systematic' ? searchOptions : `seed: ${formatSeedLiteral(seed)}`
+  const keep = saved
+    ? `commit ${saved.path}${given ? '' : ', which a replay also saves'}`
+    : isStorable && ending.offersSaving && 'add { save: true }, and commit the file'
   return [
-    ...lines,
-    `Its plan is too long for a token. To find it again on another machine, run the same code with { ${options} }. It was found with lightcone ${record.engine}, Node ${record.host!.node}, ${formatRegion(record.host!)}.`,
+    ...problems,
+    target && `Replay: ${formatWithVariables(variables, listCommand(call.test))}`,
+    `Debug:  ${formatStepNote(located, call.test, variables)}`,
+    keep && `Keep:   ${keep}`,
+    link && `Viewer: ${link}`,
   ]
+    .filter(Boolean)
+    .join('\n')
 }
 
-export function formatSeedLiteral(seed: string): string {
-  return /^-?\d+$/.test(seed) ? seed : JSON.stringify(formatSeedArgument(seed))
+function createToken(record: FailureRecord, { scenario, call, search = {} }: Ending): string {
+  // A replay that shrank the plan again would renumber its steps.
+  const failure = { ...record, ...call.identity, ...(!record.original && { isShrunk: true as const }) }
+  const token = encodeTokenWithOriginal(scenario, failure, tokenLengthMax)
+  return token.length <= tokenLengthMax ? token : encodeSearchToken({ failure, search })
 }

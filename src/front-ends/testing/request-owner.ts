@@ -3,8 +3,7 @@
 
 import { realpathSync } from 'node:fs'
 import { basename, sep } from 'node:path'
-import { locateOwnerFile } from '../../platform/corpus/inline-failure.ts'
-import type { NamedFailure } from '../../platform/corpus/named-replay.ts'
+import { locateOwnerFile, type ReplayRequest } from '../../platform/corpus/inline-failure.ts'
 import { projectFolder } from '../../platform/corpus/project.ts'
 import { ProjectFiles } from './project-files.ts'
 
@@ -12,7 +11,7 @@ import { ProjectFiles } from './project-files.ts'
  * For a test file with the name that the failure has. Returns `possible` if another file fits as well,
  * as for a token up to 0.10.0, which has no path.
  */
-export function classifyOwner(named: NamedFailure, testFile: string): 'own' | 'possible' | 'other' {
+export function classifyOwner(named: ReplayRequest, testFile: string): 'own' | 'possible' | 'other' {
   const owner = locateOwnerFile(named)
   if (owner !== undefined) return realpathSync(owner) === realpathSync(testFile) ? 'own' : 'other'
   // The file has moved, or the tests were started in another folder.

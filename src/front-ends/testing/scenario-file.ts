@@ -1,5 +1,6 @@
 import { readFileSync, realpathSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import type { NamedFailure } from '../../platform/corpus/named-replay.ts'
 import {
   getNameWithin,
   getScenarioName,
@@ -27,6 +28,12 @@ export interface ScenarioLocation extends ScenarioHints {
   readonly paths: readonly string[]
   /** The scenario with all its properties, of which a test may check only one. */
   readonly declared: Scenario
+  /** The name of the call that tests it, the folder beside its file, and the failure that it has taken. */
+  readonly call?: {
+    readonly name: string
+    readonly corpus: string
+    readonly request: NamedFailure | null
+  }
 }
 
 /**

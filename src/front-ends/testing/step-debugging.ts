@@ -1,17 +1,11 @@
 // Stops a debugger at the step that the environment names, for the report of any kind of test.
 
-import type { SummaryStep } from '../../failures/explain/summary/row.ts'
-import type { FailureRecord } from '../../failures/replay/failure-record.ts'
 import { replayVariable, stepVariable } from '../../platform/corpus/inline-failure.ts'
-import { formatPath, projectFolder } from '../../platform/corpus/project.ts'
-import { writeReplayFile } from '../../platform/corpus/replay-argument.ts'
 import {
   formatWithVariables,
-  getRunnerVariables,
   listTestCommand,
   type TestSelection,
 } from '../../platform/corpus/test-command.ts'
-import { encodeToken } from '../../platform/corpus/token.ts'
 import { isDebugging } from '../../platform/processes/debugging.ts'
 import { muteBreakpoints } from '../../platform/runner/debugger/muting.ts'
 import type { LocatedSteps } from '../../platform/runner/debugger/step-methods.ts'
@@ -20,13 +14,6 @@ import {
   parseStepNumber,
   suggestStep,
 } from '../../platform/runner/debugger/step-request.ts'
-import { toOperand } from '../../platform/shell-command.ts'
-import { findCurrentTest } from './current-test.ts'
-
-interface CommandOptions {
-  /** The shrunk failure, if the test by itself might report other steps next time. */
-  readonly failure?: FailureRecord | undefined
-}
 
 /** @throws UsageError if the variable is set to anything but the number of a step. */
 export function readRequestedStep(): number | undefined {
@@ -34,9 +21,9 @@ export function readRequestedStep(): number | undefined {
   return text ? parseStepNumber(text, stepVariable) : undefined
 }
 
-/** If a step is requested, keeps all runs but the one of that step from hitting breakpoints. */
+/** If a step or a replay is requested, keeps all runs but the reported one from hitting breakpoints. */
 export function muteUntilRequestedStep(): void {
-  if (readRequestedStep() !== undefined) muteBreakpoints()
+  if (readRequestedStep() !== undefined || process.env[replayVariable]) muteBreakpoints()
 }
 
 /** Turns off vitest's timeout for the tests that are declared from now on, if a replay may pause. */
@@ -53,47 +40,37 @@ export function noteUnusedStep(title: string): void {
     )
 }
 
-/** Says how to request a step, or else what has become of the request. */
-export function formatStepNote(located: LocatedSteps, options: CommandOptions = {}): string {
-  const { failure } = options
-  const test = findCurrentTest()
+/**
+ * Says how to request a step, or else what has become of the request.
+ * @param variables Those of the command that repeats the failure.
+ */
+export function formatStepNote(
+  located: LocatedSteps,
+  test: TestSelection,
+  variables: Readonly<Record<string, string>>,
+): string {
   const requested = readRequestedStep()
-  const given = process.env[replayVariable]
-  if (requested === undefined && given) return formatStepHint(located.steps, 'your command')
   const number = requested ?? suggestStep(located.steps)
-  const replay = given || (failure && writeShrunkFailure(failure))
-  const variables = {
-    [stepVariable]: `${number}`,
-    ...(replay && { [replayVariable]: replay }),
-    ...(test && getRunnerVariables(test.runner)),
-  }
-  return requested === undefined
-    ? `To debug a step: ${formatWithVariables(variables, listCommand(test))}`
-    : describeStop(number, located, formatWithVariables(variables, listAttachCommand(test)))
+  const format = (command: readonly string[]) =>
+    formatWithVariables({ [stepVariable]: `${number}`, ...variables }, command)
+  if (requested !== undefined) return describeStop(number, located, format(listAttachCommand(test)))
+  return replayVariable in variables
+    ? `put ${stepVariable}=${number} before that command`
+    : format(listCommand(test))
 }
 
-/** @param command Names a command that the reader already has. */
-export function formatStepHint(steps: readonly SummaryStep[], command: string): string {
-  return `To debug a step, put its number before ${command}: ${stepVariable}=${suggestStep(steps)}`
+/** A plain script keeps its arguments. */
+export function listCommand(test: TestSelection): string[] {
+  return [...listTestCommand(test), ...(test.runner === 'node' ? process.argv.slice(2) : [])]
 }
 
-function writeShrunkFailure(failure: FailureRecord): string {
-  const record = { ...failure, isShrunk: true } as const
-  return writeReplayFile(encodeToken(record), projectFolder(), () => record)
-}
-
-/** Under other runners, it repeats the command of this process. */
-function listCommand(test: TestSelection | undefined): string[] {
-  if (test) return listTestCommand(test)
-  const [, script, ...args] = process.argv
-  return ['node', ...process.execArgv, ...(script ? [toOperand(formatPath(script))] : []), ...args]
-}
-
-function listAttachCommand(test: TestSelection | undefined): string[] {
+function listAttachCommand(test: TestSelection): string[] {
   const command = listCommand(test)
-  if (test?.runner === 'vitest') return [...command, '--inspect-brk', '--no-file-parallelism']
-  const args = test
-    ? ['node_modules/jest/bin/jest.js', ...command.slice(2), '--runInBand']
-    : command.slice(1)
+  if (test.runner === 'vitest') return [...command, '--inspect-brk', '--no-file-parallelism']
+  if (test.runner === 'mocha') return [...command, '--inspect-brk']
+  const args =
+    test.runner === 'jest'
+      ? ['node_modules/jest/bin/jest.js', ...command.slice(2), '--runInBand']
+      : command.slice(1)
   return ['node', '--inspect-wait', ...args]
 }

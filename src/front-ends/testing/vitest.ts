@@ -3,6 +3,7 @@ import type { Model } from '../../simulator/checkers/linearizability/model.ts'
 import type { Property } from '../../simulator/properties/property.ts'
 import { watchForStalls } from './stall-notice.ts'
 import { liftTimeoutForDebugger, muteUntilRequestedStep } from './step-debugging.ts'
+import { watchForSkippedReplay } from './test-file-end.ts'
 import { toHaveExercised } from './vitest/exercised.ts'
 import { type LinearizableMatcherOptions, toBeLinearizable } from './vitest/linearizable.ts'
 import { type Replayable, toReplayIdentically } from './vitest/replay-identically.ts'
@@ -12,6 +13,7 @@ expect.extend({ toUphold, toBeLinearizable, toHaveExercised, toReplayIdentically
 watchForStalls()
 muteUntilRequestedStep()
 liftTimeoutForDebugger()
+watchForSkippedReplay()
 
 /**
  * The return type of vitest's own matchers on this assertion: a promise after `.resolves` in vitest

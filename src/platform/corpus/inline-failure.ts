@@ -1,12 +1,15 @@
-// The saved failures of inline tests (`simulated()` calls). Only the test runner can load their code.
+// The failures that belong to a test: those of inline tests (`simulated()` calls), and of scenarios
+// inside a test file. Only the test runner can load their code.
 
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import type { FailureRecord } from '../../failures/replay/failure-record.ts'
-import { UsageError } from '../../simulator/kernel/errors.ts'
-import { formatFailureName, type NamedFailure, readNamedFailure } from './named-replay.ts'
+import { type NamedFailure, readNamedFailure } from './named-replay.ts'
 import { isFile, projectFolder } from './project.ts'
 import { formatWithVariables, getRunnerVariables, listTestCommand } from './test-command.ts'
-import { isToken } from './token.ts'
+import { isToken, parseSearchToken, type SearchToken } from './token.ts'
+
+/** What the environment asks a test to replay. */
+export type ReplayRequest = NamedFailure | SearchToken
 
 /** Holds a token, or the path of a saved failure. The test that it belongs to runs only that failure. */
 export const replayVariable = 'LIGHTCONE_REPLAY'
@@ -18,24 +21,24 @@ export const stepVariable = 'LIGHTCONE_STEP'
 export const defaultCorpusName = '__failures__'
 
 /**
- * An inline test is named by its file, and a slug of its title that ends in a digest. Returns the
+ * A test is named by its file, and a slug of its title that ends in a digest. Returns the
  * name of that file; `null` for the name of a scenario.
  */
 export function parseTestFileName(name: string): string | null {
   return /^([^/]+\.[cm]?[jt]sx?)\/(?:[a-z0-9-]+-)?[0-9a-f]{6}$/.exec(name)?.[1] ?? null
 }
 
-/** Lists the inline test in whose folder a failure is, and the one that found it. */
-export function listOwnerNames({ path, failure }: NamedFailure): string[] {
+/** Lists the test in whose folder a failure is, and the one that found it. */
+export function listOwnerNames({ path, failure }: ReplayRequest): string[] {
   const folder = path === undefined ? '' : resolve(path).split(sep).slice(-3, -1).join('/')
-  return [folder, failure.scenario].filter((name) => parseTestFileName(name) !== null)
+  return [folder, failure.testCall ?? failure.scenario].filter((name) => parseTestFileName(name) !== null)
 }
 
 /**
  * Returns the test file that a failure belongs to, if it is where the failure says. For a file in a
  * default corpus, its folder decides.
  */
-export function locateOwnerFile({ path, failure }: NamedFailure): string | undefined {
+export function locateOwnerFile({ path, failure }: ReplayRequest): string | undefined {
   const fileFolder = resolve(path ?? '', '../..')
   const isInCorpus = path !== undefined && basename(dirname(fileFolder)) === defaultCorpusName
   return [
@@ -44,37 +47,24 @@ export function locateOwnerFile({ path, failure }: NamedFailure): string | undef
   ].find((file) => file && isFile(file))
 }
 
-/**
- * Returns the failure of an inline test that the environment names, if any.
- * @throws UsageError if it cannot be read, or is that of a scenario and no step is requested.
- */
-export function readRequestedFailure(): NamedFailure | null {
+/** @throws UsageError if the environment names a failure that cannot be read. */
+export function readReplayRequest(): ReplayRequest | null {
   const target = process.env[replayVariable]
   if (!target) return null
-  const named = readNamedFailure(target)
-  if (listOwnerNames(named).length > 0) return named
-  if (process.env[stepVariable]) return null
-  throw new UsageError(
-    `${replayVariable} is for inline tests, but the ${formatFailureName(named)} is of the scenario '${named.failure.scenario}'. Pass it to lightcone replay, or to toUphold as the option ${named.path === undefined ? 'token' : 'replay'}.`,
-  )
-}
-
-/** Returns the failure of a scenario that the environment names together with a step, if any. */
-export function readDebuggedFailure(): NamedFailure | null {
-  const target = process.env[stepVariable] && process.env[replayVariable]
-  const named = target ? readNamedFailure(target) : null
-  return named && listOwnerNames(named).length === 0 ? named : null
+  const isEncoded = isToken(target) && !target.endsWith('.json')
+  return (isEncoded && parseSearchToken(target)) || readNamedFailure(target)
 }
 
 /**
- * Returns the test runner's command that replays a failure alone; `null` if it is not an inline test's.
+ * Returns the test runner's command that replays a failure alone; `null` if the command line can.
  * @param path The failure's file, or its token.
  */
 export function formatTestCommand(failure: FailureRecord, path: string): string | null {
   const { scenario, test, testRunner } = failure
   const named = isToken(path) ? { failure } : { path, failure }
   const [owner] = listOwnerNames(named)
-  if (owner === undefined) return null
+  const hasScenarioFile = failure.testCall !== undefined && failure.testCall !== scenario
+  if (owner === undefined || hasScenarioFile) return null
   const fileName = parseTestFileName(owner)!
   const located = locateOwnerFile(named)
   const file = located !== undefined && basename(located) === fileName ? located : fileName

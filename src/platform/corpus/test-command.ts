@@ -10,14 +10,18 @@ export interface TestSelection {
   readonly file: string
   /** Without the names of its suites. By default, all tests of the file run. */
   readonly name: string | undefined
+  /** Those of Node.js or mocha, such as a loader. */
+  readonly flags?: readonly string[]
 }
 
+const filterFlags = { vitest: '-t', jest: '-t', mocha: '--grep', node: '--test-name-pattern' }
+
 /** Lists the words of the command. vitest takes a part of a path, and Jest a path or a pattern. */
-export function listTestCommand({ runner, file, name }: TestSelection): string[] {
+export function listTestCommand({ runner, file, name, flags = [] }: TestSelection): string[] {
   const path = toOperand(isFile(file) ? formatPath(file) : file)
-  if (runner === 'node') return ['node', path]
-  if (runner === 'mocha') return [packageRunner, 'mocha', path]
-  const filter = name ? ['-t', toPattern(name)] : []
+  const filter = name ? [filterFlags[runner], toPattern(name)] : []
+  if (runner === 'node') return ['node', ...flags, ...filter, path]
+  if (runner === 'mocha') return [packageRunner, 'mocha', path, ...flags, ...filter]
   if (runner === 'vitest') return [packageRunner, 'vitest', 'run', path, ...filter]
   const files = isFile(file) ? ['--runTestsByPath', path] : [toPattern(file)]
   return [packageRunner, 'jest', ...files, ...filter]

@@ -6,6 +6,7 @@ import {
 } from '../../failures/replay/failure-record.ts'
 import { downsampleTrail } from '../../failures/replay/prefix-hashes.ts'
 import { checkStoredDepth } from '../../simulator/data/input-limits.ts'
+import { isObject } from '../../simulator/data/kind.ts'
 import { deserialize, serialize } from '../../simulator/data/serialize.ts'
 import { getErrorMessage, UsageError } from '../../simulator/kernel/errors.ts'
 import { hashText } from '../../simulator/kernel/text-hash.ts'
@@ -42,40 +43,77 @@ export function encodeToken({
   sameTitle,
   testRunner,
   testPath,
+  testCall,
   shrunkFrom,
   isShrunk,
 }: FailureRecord): string {
   const fields: unknown[] = [engine, scenario, property, hash, plan]
-  if (trail !== undefined) {
-    const { events, every, hashes } = downsampleTrail(trail, trailHashesMax)
-    fields.push(events, every, hashes)
+  if (trail !== undefined || testCall !== undefined) {
+    const short = trail && downsampleTrail(trail, trailHashesMax)
+    fields.push(short?.events ?? null, short?.every ?? null, short?.hashes ?? null)
     // Stored tokens have their optional fields at this position.
     const optionalFields = withoutUndefined({
       host,
       sameTitle,
       testRunner,
       testPath,
+      testCall,
       shrunkFrom,
       isShrunk,
     })
     if (Object.keys(optionalFields).length > 0) fields.push(optionalFields)
   }
   if (failsAssertion) fields.push(true)
-  const body = Buffer.from(serialize(fields, withExactPlans)).toString('base64url')
-  return `${prefix}${body}${computeChecksum(body)}`
+  return encodeFields(fields)
+}
+
+/** Stands for a failure whose own token is too long for a log. Its test repeats the search. */
+export interface SearchToken {
+  readonly path?: undefined
+  readonly failure: Pick<
+    FailureRecord,
+    'engine' | 'host' | 'scenario' | 'testCall' | 'testPath' | 'sameTitle'
+  >
+  readonly search: SearchOptions
+}
+
+/** The options of a test that may differ between two of its executions, or that lead to one run. */
+export interface SearchOptions {
+  readonly seed?: number | string
+  readonly seeds?: readonly [first: number, last: number]
+  readonly shard?: string
+  readonly for?: number
+}
+
+export function encodeSearchToken({ failure, search }: SearchToken): string {
+  const { engine, host, scenario, testCall, testPath, sameTitle } = failure
+  const origin = withoutUndefined({ engine, host, scenario, testCall, testPath, sameTitle })
+  return encodeFields([origin, search])
+}
+
+/**
+ * Returns `null` for the token of a run.
+ * @throws UsageError if it is truncated or mistyped.
+ */
+export function parseSearchToken(token: string): SearchToken | null {
+  const [failure, options] = decodeFields(token)
+  if (!isObject(failure)) return null
+  // A token from a log must not set other options, such as the folder to write to.
+  const { seed, seeds, shard, for: duration } = Object(options)
+  const search = withoutUndefined({ seed, seeds, shard, for: duration })
+  return { failure: failure as SearchToken['failure'], search }
 }
 
 /**
  * Decodes a replay token.
- * @throws UsageError if it is truncated, mistyped or from another version.
+ * @throws UsageError if it is truncated, mistyped, from another version or a `SearchToken`.
  */
 export function parseToken(token: string): FailureRecord {
-  const body = token.slice(prefix.length, -checksumLength)
-  if (!isToken(token) || computeChecksum(body) !== token.slice(-checksumLength))
+  const [engine, scenario, property, hash, plan, ...rest] = decodeFields(token)
+  if (isObject(engine))
     throw new UsageError(
-      `Expected a whole token (${prefix}…), but the checksum of ${abbreviate(token)} does not match; was it cut off when it was copied?`,
+      'Expected the token of a run, got one that repeats the search of a test. Paste the whole command from its report.',
     )
-  const [engine, scenario, property, hash, plan, ...rest] = decodeFields(body)
   const failsAssertion = rest.at(-1) === true
   const trail = failsAssertion ? rest.slice(0, -1) : rest
   const [events, every, hashes, optionalFields] = trail
@@ -87,13 +125,23 @@ export function parseToken(token: string): FailureRecord {
     property,
     hash,
     plan,
-    ...(trail.length > 0 && { trail: { events, every, hashes } }),
+    ...(trail.length > 0 && events !== null && { trail: { events, every, hashes } }),
     ...(failsAssertion && { failsAssertion }),
   }
   return parseFailure(serialize(record, withExactPlans), 'the token', Buffer)
 }
 
-function decodeFields(body: string): unknown[] {
+function encodeFields(fields: readonly unknown[]): string {
+  const body = Buffer.from(serialize(fields, withExactPlans)).toString('base64url')
+  return `${prefix}${body}${computeChecksum(body)}`
+}
+
+function decodeFields(token: string): unknown[] {
+  const body = token.slice(prefix.length, -checksumLength)
+  if (!isToken(token) || computeChecksum(body) !== token.slice(-checksumLength))
+    throw new UsageError(
+      `Expected a whole token (${prefix}…), but the checksum of ${abbreviate(token)} does not match; was it cut off when it was copied?`,
+    )
   const json = Buffer.from(body, 'base64url').toString()
   checkStoredDepth(json, 'the token')
   try {

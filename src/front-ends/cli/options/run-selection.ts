@@ -43,7 +43,7 @@ function refuseInlineFailure(failure: FailureRecord, argument: string): FailureR
   const command = formatTestCommand(failure, argument)
   if (command === null) return failure
   throw new UsageError(
-    `${isToken(argument) ? 'The token' : argument} is a failure of an inline test, which only its test runner can load. To replay and explain it:\n  ${command}`,
+    `${isToken(argument) ? 'The token' : argument} is a failure of an inline test or of a scenario inside a test, which only its test runner can load. To replay and explain it:\n  ${command}`,
   )
 }
 

@@ -24,16 +24,15 @@ import {
   leaveHermeticMode,
 } from '../../../real-code/inline/real-sockets/hermetic-mode.ts'
 import { type CurrentTest, setTestFinder } from '../../testing/current-test.ts'
+import { requireRequestTaken } from '../../testing/test-file-end.ts'
 import { bridgeName } from '../checks/assertion-coverage.ts'
 import { installGlobals } from '../globals/install.ts'
-import { watchTestFile } from '../saved/test-file-end.ts'
 import { exportCondition, loaderKey } from './entry-loader.ts'
 import { observeJestExpect } from './expect-calls.ts'
 import {
   type CallName,
   type DeclaredTest,
   formatCallTitle,
-  jestFile,
   locateAmongSameTitles,
   setJestFile,
 } from './jest-state.ts'
@@ -64,6 +63,7 @@ interface Block {
   readonly children?: readonly Block[]
   readonly concurrent?: boolean
   readonly failing?: boolean
+  readonly invocations?: number
   readonly status?: string | null
   readonly errors?: unknown[]
 }
@@ -162,7 +162,6 @@ export default class LightconeEnvironment extends BaseEnvironment {
       listRunningTests: () => this.#runningTests.list(),
       wrapGlobals: () => wrapSandbox(sandbox),
     })
-    watchTestFile(jestFile!)
     setTestFinder(() => this.#describeCurrentTest())
   }
 
@@ -185,6 +184,7 @@ export default class LightconeEnvironment extends BaseEnvironment {
       try {
         const tests = this.#tests.map((each) => this.#describeTest(each))
         for (const check of this.#fileChecks) check(tests)
+        requireRequestTaken(this, [this.#file])
       } catch (error) {
         unhandledErrors.push(error)
         // Jest fails a file whose tests were all skipped, but does not print its error.
@@ -233,6 +233,7 @@ export default class LightconeEnvironment extends BaseEnvironment {
       title: test && getTitle(test),
       titles: this.#tests.map(getTitle),
       fileRun: this,
+      attempt: `${test?.invocations}`,
     }
   }
 

@@ -1,8 +1,9 @@
 import { getActiveRegion, withRegion } from '../../../platform/corpus/region/region.ts'
 import { passesToEndOfPlan } from '../../../platform/corpus/replay-saved.ts'
+import type { SearchOptions } from '../../../platform/corpus/token.ts'
 import { runForDebugger } from '../../../platform/runner/debugger/muting.ts'
 import { matchesViolation } from '../../../real-code/inline/known/known-failures.ts'
-import { formatRunName } from '../../../search/runs/run-name.ts'
+import { formatRunName, parseRunName } from '../../../search/runs/run-name.ts'
 import type { Run } from '../../../simulator/simulation/simulation.ts'
 import { printDiagnostics } from '../../testing/report-diagnostics.ts'
 import { reportStartUpCrash } from '../../testing/start-up-crash.ts'
@@ -34,8 +35,8 @@ interface TestContext {
   readonly outerProperty: OuterProperty | undefined
   readonly diagnostics: TestDiagnostics
   readonly keptRunsMax: number
-  /** The options that determine the test's systematic runs, as source code. */
-  readonly searchOptions: string
+  /** The options that determine the test's systematic runs. */
+  readonly searchOptions: SearchOptions
   readonly repeat: (run: Run) => Run
   /** @throws UsageError if the run's plan gives another run. */
   readonly requireRepeatable: (run: Run) => void
@@ -127,13 +128,21 @@ export class FailureHandler {
     if (inline.workload) restoreShrinks(run.plan, inline.workload)
     const lost = describeLostOperation(run.plan, inline.workload)
     const isNew = !isSaved && lost === null
-    const isGiven = (options.seed ?? options.plan) !== undefined || files.hasTakenRequest
+    const { seed } = run.plan
+    const isGiven = isSaved || (options.seed ?? options.plan) !== undefined
+    // All systematic runs of a test have one label.
+    const search = isGiven ? {} : parseRunName(seed)?.kind === 'systematic' ? searchOptions : { seed }
     const createError = beginReport(inline, files, {
       run,
       origin: lost === null ? origin : `${origin} It cannot be saved: ${lost}. ${impureAdvice}`,
       shouldSave: isNew && options.save !== false && readRequestedStep() === undefined,
       keepsPlan,
-      searchOptions: isNew && !isGiven && !outerProperty ? searchOptions : null,
+      offersSaving:
+        isNew &&
+        files.hasTitle &&
+        options.corpus !== false &&
+        (options.save === false || files.corpus === null),
+      search: lost === null && !outerProperty ? search : null,
       options,
       outerProperty,
       failingTrials: options.keepGoing ? this.deferred.getFailingTrials(run) : undefined,

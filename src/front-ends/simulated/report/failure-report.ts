@@ -9,6 +9,7 @@ import { RunCache } from '../../../failures/shrink/run-cache.ts'
 import { shortenRunawayLoop } from '../../../failures/shrink/runaway-loop.ts'
 import { supportsSteps } from '../../../failures/steps/step.ts'
 import { restrictToProperty } from '../../../failures/trials/trial-runner.ts'
+import type { SearchOptions } from '../../../platform/corpus/token.ts'
 import type { CredentialFilter } from '../../../platform/credentials/credential-filter.ts'
 import { copyError, isError } from '../../../platform/credentials/data-texts.ts'
 import { formatExplanationHints } from '../../../platform/runner/reports/budgeted-explanation.ts'
@@ -48,10 +49,10 @@ import type { InlineScenario } from '../inline-scenario.ts'
 import { jestFile } from '../jest/jest-state.ts'
 import { describeFailingFaults, type FailingTrial } from '../known/failing-faults.ts'
 import type { FailureFiles } from '../saved/failure-files.ts'
-import { formatReplayAdvice } from '../../testing/report-ending.ts'
+import { formatEnding } from '../../testing/report-ending.ts'
 import { describeLongerWait } from './longer-wait.ts'
 import { selectOutput } from './output-selection.ts'
-import { addMethods, formatStepAdvice } from './step-advice.ts'
+import { addMethods } from './step-advice.ts'
 import { findOverrun, type Overrun } from './time-limit.ts'
 
 /** Keeps the report of a stack overflow short. */
@@ -67,10 +68,12 @@ interface FoundFailure {
   readonly origin: string
   /** Whether to save it in the corpus. */
   readonly shouldSave: boolean
+  /** Whether only the option `save` keeps it from being saved. */
+  readonly offersSaving: boolean
   /** Whether its plan is reported without further shrinking. */
   readonly keepsPlan: boolean | undefined
-  /** The options of the test's search, as source code; `null` if the report needs no token. */
-  readonly searchOptions: string | null
+  /** The options with which the test finds it again; `null` if its plan does not repeat it. */
+  readonly search: SearchOptions | null
   readonly options: ReportOptions
   readonly outerProperty: OuterProperty | undefined
   /** With `keepGoing`: the systematic runs with this failure, once all have run. */
@@ -276,28 +279,21 @@ function createError(
     ...details,
     faultList || '',
   ]
-  const { paragraphs, saved, problems, isStorable, link } = publisher.publish(record, page, prose)
+  const { paragraphs, ...publication } = publisher.publish(record, page, prose)
   printOutput(full ? state.output : selectOutput(state.output!, explanation, isSuite), filter)
-  const replayAdvice = formatReplayAdvice(record, {
-    scenario,
-    seed: run.plan.seed,
-    searchOptions: isStorable ? failure.searchOptions : null,
-    hasTitle: files.hasTitle,
-    savedPath: saved?.path,
-  })
   const notes = [
     ...filter.hide([...describeLikelyCauses(scenario, run), ...fakes.usage.advice]),
     ...formatExplanationHints(explanation, options, 'options'),
     ...(shouldSave && outerProperty ? [unsavedNote] : []),
-    ...problems,
-    ...replayAdvice,
-    formatStepAdvice(located, {
-      files,
-      explanation,
-      replayAdvice,
-      isRepeatable: budget === undefined && failingTrials === undefined,
+    formatEnding(record, {
+      ...publication,
+      isStorable: publication.isStorable && failure.search !== null,
+      scenario,
+      call: files,
+      located,
+      search: failure.search ?? {},
+      offersSaving: failure.offersSaving,
     }),
-    link,
   ]
   const finding = findings.get(Object(state.failure?.error))
   const isRepeated = finding !== undefined && overview.steps.length > stepsPerScreen

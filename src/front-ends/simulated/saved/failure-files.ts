@@ -2,79 +2,46 @@
 // live beside the test file, like snapshots, because the command line cannot load a test's
 // closure.
 
-import { basename, dirname, join } from 'node:path'
-import type { FailureSource } from '../../../failures/recording/create-failure-record.ts'
-import type { FailureRecord } from '../../../failures/replay/failure-record.ts'
-import { digest } from '../../../platform/compiler/files.ts'
 import { corpusSubfolder, readCorpus, type SavedFailure } from '../../../platform/corpus/corpus.ts'
-import { createFailureSource } from '../../../platform/corpus/host.ts'
-import {
-  defaultCorpusName,
-  listOwnerNames,
-  readRequestedFailure,
-} from '../../../platform/corpus/inline-failure.ts'
 import { type NamedFailure, readNamedFailure } from '../../../platform/corpus/named-replay.ts'
-import { formatPath, projectFolder } from '../../../platform/corpus/project.ts'
-import { expandToken } from '../../../platform/corpus/token-original.ts'
-import { equal } from '../../../simulator/data/equal.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
+import { describeRunningTest } from '../../testing/current-test.ts'
+import { type CallSource, numberCall, resolveToken, TestCall } from '../../testing/test-call.ts'
 import type { CallName } from '../jest/jest-state.ts'
-import { identifyTestRunner } from '../scheduling/test-runners.ts'
-import { classifyOwner } from '../../testing/request-owner.ts'
 
-const slugLengthMax = 60
-
-/** The digest separates titles that have the same slug. */
-export function formatFolderName(title: string): string {
-  const slug = title
-    .toLowerCase()
-    .replace(/[^a-z0-9]+/g, '-')
-    .slice(0, slugLengthMax)
-  return `${slug}-${digest(title)}`.replace(/^-|(?<=-)-/g, '')
-}
-
-export class FailureFiles {
-  readonly testFile: string
-  /** The name by which the test runner selects the test. */
-  readonly testName: string | undefined
+export class FailureFiles extends TestCall {
   readonly title: string
   /** False if neither an option nor the test runner names the test. */
   readonly hasTitle: boolean
-  /** The test's name in saved failures: its file and a slug of its title. */
-  readonly name: string
   /** The folder of saved failures; `null` if failures are neither replayed nor saved. */
   readonly corpus: string | null
   /** The base of `corpus` and `folder`. A test may change the working directory. */
   readonly workingDirectory: string = process.cwd()
-  /** Whether the test has taken the failure that the environment names. */
-  hasTakenRequest = false
-  /** Whether no other test can own that failure, so that a token may become a file of this one. */
-  ownsRequest = false
-  private readonly testPath: string
   private readonly testTitle: string | undefined
-  private readonly sameTitle: FailureRecord['sameTitle']
-  private token: FailureRecord | undefined
 
-  /** @param call `null` if the test runner does not say which test is running. */
+  /** @param call `null` outside vitest and Jest, and among concurrent tests. */
   constructor(
     testFile: string | undefined,
-    options: { readonly title?: string; readonly corpus?: string | false },
+    options: { readonly title?: string; readonly corpus?: string | false; readonly save?: boolean },
     call: CallName | null,
   ) {
-    const title = options.title ?? call?.title
-    this.testFile = testFile ?? 'test'
-    this.testPath = formatPath(this.testFile, projectFolder())
-    this.testName = call?.name
-    this.title = title ?? 'An inline test'
-    this.hasTitle = title !== undefined && testFile !== undefined
-    if (options.title === undefined) {
-      this.testTitle = call?.title
-      this.sameTitle = call?.sameTitle
-    }
-    this.name = `${basename(this.testFile)}/${formatFolderName(this.title)}`
-    const { corpus = formatPath(join(dirname(this.testFile), defaultCorpusName)) } = options
+    const given = options.title ?? call?.title
+    const runningTitle = describeRunningTest().title
+    const unnumbered = given ?? runningTitle ?? 'An inline test'
+    const isOfTest = options.title === undefined
+    super(testFile, given ?? numberCall(unnumbered), isOfTest ? call?.sameTitle : undefined)
+    this.title = unnumbered
+    this.testTitle = isOfTest ? call?.title : undefined
+    this.hasTitle = (given ?? runningTitle) !== undefined && testFile !== undefined
+    // Under node:test and mocha, a test without the option `title` saves only on request.
+    const { corpus = given !== undefined || options.save ? this.ownCorpus : false } = options
     this.corpus = this.hasTitle && corpus !== false ? corpus : null
+  }
+
+  /** The name by which the test runner selects the test. */
+  get testName(): string | undefined {
+    return this.test.name
   }
 
   /** The test's own folder in its corpus. */
@@ -93,41 +60,11 @@ export class FailureFiles {
     )
   }
 
-  /** Returns the one failure that the `replay` option or the environment selects, if any. */
+  /** Returns the one failure that the environment or the `replay` option selects, if any. */
   readSelected(replay: string | undefined, scenario: Scenario): NamedFailure | null {
-    const named = replay === undefined ? readRequestedFailure() : readNamedFailure(replay)
-    if (named === null) return null
-    const selected =
-      named.path === undefined ? this.resolveToken(expandToken(scenario, named.failure)) : named
-    if (replay === undefined) {
-      const hasName = listOwnerNames(selected).includes(this.name) && this.mayOwn(selected.failure)
-      const owner = hasName ? classifyOwner(named, this.testFile) : 'other'
-      this.hasTakenRequest = owner !== 'other'
-      this.ownsRequest = owner === 'own'
-      if (!this.hasTakenRequest) return null
-    }
-    if (selected.path === undefined) this.token = selected.failure
-    return selected
-  }
-
-  /** Prefers the test's file of the same failure, which also has its schedule. */
-  private resolveToken(token: FailureRecord): NamedFailure {
-    const saved = this.folder === null ? [] : readCorpus(this.folder).saved
-    const file = saved.find(
-      ({ failure }) =>
-        failure.fromToken === token.fromToken ||
-        (['scenario', 'sameTitle', 'hash', 'plan'] as const).every((field) =>
-          equal(failure[field], token[field]),
-        ),
-    )
-    return file ?? { failure: token }
-  }
-
-  /** Once a test with this title is added or removed, a position says nothing, and all replay it. */
-  private mayOwn({ sameTitle }: FailureRecord): boolean {
-    return (
-      sameTitle?.count !== this.sameTitle?.count || sameTitle?.position === this.sameTitle?.position
-    )
+    const requested = this.takeFailure(scenario, this.folder)
+    if (requested !== null || replay === undefined) return requested
+    return this.select(resolveToken(readNamedFailure(replay), scenario, this.folder))
   }
 
   /** Tells apart the HTML reports of tests with equal names. */
@@ -135,30 +72,7 @@ export class FailureFiles {
     return this.sameTitle ? `${this.testFile} ${this.sameTitle.position}` : this.testFile
   }
 
-  /** The fields of a saved failure that identify its test, and those that a token passes on. */
-  get source(): FailureSource &
-    Pick<
-      FailureRecord,
-      | 'test'
-      | 'testPath'
-      | 'testTitle'
-      | 'sameTitle'
-      | 'testRunner'
-      | 'fromToken'
-      | 'original'
-      | 'isShrunk'
-    > {
-    const testRunner = identifyTestRunner()
-    return {
-      ...createFailureSource(this.name),
-      ...(this.testName !== undefined && { test: this.testName }),
-      testPath: this.testPath,
-      ...(this.testTitle !== undefined && { testTitle: this.testTitle }),
-      ...(this.token?.fromToken && { fromToken: this.token.fromToken }),
-      ...(this.token?.original && { original: this.token.original }),
-      ...(this.token?.isShrunk && { isShrunk: true }),
-      ...(this.sameTitle && { sameTitle: this.sameTitle }),
-      ...(testRunner !== 'vitest' && { testRunner }),
-    }
+  override get source(): CallSource {
+    return { ...super.source, ...(this.testTitle !== undefined && { testTitle: this.testTitle }) }
   }
 }

@@ -16,7 +16,8 @@ import { editDistance } from '../../../simulator/kernel/nearest.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
 import { findCurrentTest } from '../../testing/current-test.ts'
 import { type DeclaredTest, formatCallTitle } from '../jest/jest-state.ts'
-import { type FailureFiles, formatFolderName } from './failure-files.ts'
+import { formatFolderName } from '../../testing/test-call.ts'
+import type { FailureFiles } from './failure-files.ts'
 import { findPackage, listFiles, listSubfolders, ProjectFiles } from '../../testing/project-files.ts'
 
 /** A test that has not run is taken to call `simulated` at most this often. */

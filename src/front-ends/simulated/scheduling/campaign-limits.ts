@@ -1,5 +1,6 @@
 // Applies the options `seeds`, `for` and `shard` to the stages of an inline test.
 
+import type { SearchOptions } from '../../../platform/corpus/token.ts'
 import type { RunSequence } from '../../../search/runs/run-sequence.ts'
 import {
   countInShard,
@@ -71,14 +72,14 @@ export class CampaignLimits {
     return { shard: this.shard, ...(this.isTimed && { isOutOfTime, ignoresBudget: true }) }
   }
 
-  /** Formats the limits as options, including those that the environment has set. */
-  formatOptions(): string {
+  /** The limits as options, including those that the environment has set. */
+  get options(): SearchOptions {
     const { firstSeed, seedCount, shard, duration } = this
-    return [
-      `seeds: [${firstSeed}, ${firstSeed + seedCount - 1}]`,
-      ...(this.isSharded ? [`shard: '${shard.index}/${shard.count}'`] : []),
-      ...(duration === undefined ? [] : [`for: ${duration}`]),
-    ].join(', ')
+    return {
+      seeds: [firstSeed, firstSeed + seedCount - 1],
+      ...(this.isSharded && { shard: `${shard.index}/${shard.count}` }),
+      ...(duration !== undefined && { for: duration }),
+    }
   }
 
   /** `Infinity` without a time limit. */

@@ -4,12 +4,12 @@
 
 import { AsyncResource } from 'node:async_hooks'
 import { libraryRequire } from '../../../platform/compiler/files.ts'
-import type { TestSelection } from '../../../platform/corpus/test-command.ts'
 import { refuseOneTimeAnswers } from '../../../real-code/inline/globals/spies.ts'
 import { wrap } from '../../../real-code/inline/globals/wrappers.ts'
+import { mochaRunnable, observeMocha, usesNodeTest } from '../../testing/current-test.ts'
 import { jestFile } from '../jest/jest-state.ts'
 import { refuseNodeSnapshots } from '../vitest/snapshots.ts'
-import { getWorker, listVitestTests } from '../vitest/vitest-state.ts'
+import { listVitestTests } from '../vitest/vitest-state.ts'
 import { type RunningTest, readRealTimeMs } from './running-test.ts'
 
 /** A test, suite or hook of node:test. */
@@ -24,7 +24,6 @@ interface NodeTest {
 
 const unknownTest: RunningTest = { deadline: 0, getStatus: () => 'running' }
 
-let mochaTest: RunningTest | undefined
 const nodeTests = new Map<NodeTest, RunningTest>()
 
 /** Lists the tests in progress: several if they are concurrent, and none in a plain script. */
@@ -33,7 +32,9 @@ export function listRunningTests(): readonly RunningTest[] {
   // Jest 29 calls concurrent tests before it announces them.
   if (jestFile && tests?.length === 0) return [unknownTest]
   if (tests !== undefined) return tests
-  if (mochaTest !== undefined) return [mochaTest]
+  const mochaTest = mochaRunnable
+  if (mochaTest !== undefined)
+    return [{ deadline: Infinity, getStatus: () => (mochaTest.timedOut ? 'cancelled' : 'running') }]
   forgetEndedNodeTests()
   if (nodeTests.size > 0) return [...nodeTests.values()]
   return usesNodeTest() || 'it' in globalThis || 'test' in globalThis ? [unknownTest] : []
@@ -47,32 +48,10 @@ export function mayShareProcess(): boolean {
   return !('NODE_TEST_CONTEXT' in process.env) && listRunningTests().length > 0
 }
 
-export function identifyTestRunner(): TestSelection['runner'] {
-  if (jestFile) return 'jest'
-  if (getWorker()) return 'vitest'
-  return mochaTest ? 'mocha' : 'node'
-}
-
 /** Must be called before the first test starts. */
 export function observeTestRunners(): void {
   if (usesNodeTest()) observeNodeTest()
-  for (const [path, module] of Object.entries(libraryRequire.cache))
-    if (/[\\/]mocha[\\/]lib[\\/]mocha\.c?js$/.test(path) && module?.exports.Runnable)
-      observeMocha(module.exports.Runnable.prototype)
-}
-
-function observeMocha(runnablePrototype: object): void {
-  wrap(runnablePrototype, 'run', {
-    apply(run, test: { readonly timedOut: boolean }, args) {
-      mochaTest = { deadline: Infinity, getStatus: () => (test.timedOut ? 'cancelled' : 'running') }
-      return Reflect.apply(run, test, args)
-    },
-  })
-}
-
-function usesNodeTest(): boolean {
-  const loaded: string[] = Reflect.get(process, 'moduleLoadList') ?? []
-  return 'NODE_TEST_CONTEXT' in process.env || loaded.includes('NativeModule test')
+  observeMocha()
 }
 
 function observeNodeTest(): void {

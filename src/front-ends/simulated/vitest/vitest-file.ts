@@ -1,14 +1,9 @@
 import { resolve } from 'node:path'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import { getTitle, listTests } from '../../testing/current-test.ts'
+import { onTestFileEnd } from '../../testing/test-file-end.ts'
 import type { DeclaredTest, RunnerFile } from '../jest/jest-state.ts'
-import {
-  callVitest,
-  findVitestExports,
-  getWorker,
-  hasNamedCall,
-  type Task,
-} from './vitest-state.ts'
+import { getWorker, hasNamedCall, type Task } from './vitest-state.ts'
 
 const files = new WeakMap<Task, RunnerFile>()
 
@@ -24,38 +19,8 @@ export function findVitestFile(): RunnerFile | undefined {
       // An error would pass a test that is expected to fail.
       task.onFinished.unshift(() => task.result?.state === 'pass' && !task.fails && check())
     },
-    onEnd(check) {
-      const hook = () => check(listTests<Task>(file).map(describeTest))
-      whenCollected(file, () => {
-        if (file.mode === 'skip') runWithoutTests(hook)
-        // vitest runs these hooks in reverse.
-        else findVitestExports()?.TestRunner.getSuiteHooks(file)?.afterAll.unshift(hook)
-      })
-    },
+    onEnd: (check) => onTestFileEnd(() => check(listTests<Task>(file).map(describeTest))),
   }))
-}
-
-/** A file is queued until its tests have been declared and filtered. vitest has no event for that. */
-function whenCollected(file: Task, listener: () => void): void {
-  if (file.mode !== 'queued') listener()
-  else
-    Object.defineProperty(file, 'mode', {
-      get: () => 'queued',
-      set(value: string) {
-        Object.defineProperty(file, 'mode', { value, writable: true })
-        whenCollected(file, listener)
-      },
-    })
-}
-
-/** vitest runs no hook of a file whose tests are all skipped. */
-function runWithoutTests(hook: () => void): void {
-  try {
-    hook()
-  } catch (error) {
-    const { name, message } = error as Error
-    callVitest('onUnhandledError', [{ name, message }, 'Unhandled Error'])
-  }
 }
 
 function describeTest(task: Task): DeclaredTest {

@@ -5,7 +5,7 @@ import { normalize } from 'node:path'
 import { libraryRoot } from '../../../platform/package-paths.ts'
 import { getOrCreate, increment } from '../../../simulator/data/collections.ts'
 import { readCode } from '../../../simulator/data/source-text.ts'
-import { getTitle, listTests } from '../../testing/current-test.ts'
+import { getTitle, identifyAttempt, listTests } from '../../testing/current-test.ts'
 import {
   type CallName,
   formatCallTitle,
@@ -125,10 +125,7 @@ interface VitestExports {
     useRealTimers(): unknown
     setConfig(config: { readonly testTimeout: number }): void
   }
-  readonly TestRunner: {
-    readonly prototype: object
-    readonly getSuiteHooks: (suite: Task) => { readonly afterAll: (() => void)[] }
-  }
+  readonly TestRunner: { readonly prototype: object }
   readonly chai?: { readonly AssertionError: unknown }
 }
 
@@ -195,10 +192,6 @@ export function describeCurrentTest(): RepeatableTest | null {
 /** Calls a method of vitest's main process. */
 export function callVitest(method: string, args: readonly unknown[]): Promise<unknown> {
   return getWorker()!.rpc[method]!(...args)
-}
-
-function identifyAttempt({ result }: Task): string {
-  return `${result?.retryCount} ${result?.repeatCount}`
 }
 
 /** Returns `undefined` outside vitest. */

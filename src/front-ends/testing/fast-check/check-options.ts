@@ -37,13 +37,13 @@ export interface CheckOptions<N extends Nodes = Nodes> extends ReportOptions {
    * @defaultValue `seed` of `fc.configureGlobal`, or a new one each time
    */
   readonly seed?: number
-  /** fast-check's counterexample path, as printed with a failure. The run starts from that plan. */
+  /** A counterexample path of fast-check, for the given `seed`. The run starts from that plan. */
   readonly path?: string
   /** The file that exports the scenario by default. Found automatically under vitest. */
   readonly file?: string
   /**
    * The folder of saved failures, which are replayed before any plan; `false` for none.
-   * @defaultValue `corpus` in the project
+   * @defaultValue `corpus` in the project, or `__failures__` beside the test if no file exports the scenario
    */
   readonly corpus?: string | false
   /**

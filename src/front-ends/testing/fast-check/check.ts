@@ -1,7 +1,6 @@
 import { randomInt } from 'node:crypto'
 import * as fc from 'fast-check'
 import { findCallerFile } from '../../../platform/caller-file.ts'
-import { defaultCorpusFolder } from '../../../platform/corpus/project.ts'
 import { Campaign, listSeeds } from '../../../search/campaign/campaign.ts'
 import { leaveLateRunUndecided } from '../../../search/campaign/long-runs.ts'
 import { searchPolicies } from '../../../search/campaign/searches.ts'
@@ -25,20 +24,19 @@ import type { Run } from '../../../simulator/simulation/simulation.ts'
 import { addHiddenValuesNote } from '../../../simulator/trace/credentials.ts'
 import { announcePlan, explainFailure, type FailingPlan } from '../explained-failure.ts'
 import type { FailurePublisher } from '../failure-publisher.ts'
+import { describeRunningTest } from '../current-test.ts'
 import { HistorySamples } from '../history-samples.ts'
 import { plainPalette } from '../palette.ts'
 import { withOutputOfOneRun } from '../passing-output.ts'
 import {
-  declaresProperty,
   describeFailedScript,
   findUnexpectedViolation,
   resolveProperty,
   scriptRunsMax,
-  withOnlyProperty,
 } from '../property-under-test.ts'
 import { printDiagnostics } from '../report-diagnostics.ts'
 import type { ReplayedPlan } from '../saved-plans.ts'
-import { locateScenario } from '../scenario-file.ts'
+import { ScenarioCall } from '../scenario-call.ts'
 import { testSavedFailures } from '../scenario-test.ts'
 import { watchForStalls } from '../stall-notice.ts'
 import { muteUntilRequestedStep, noteUnusedStep } from '../step-debugging.ts'
@@ -83,7 +81,8 @@ import {
  */
 export function check<S extends Scenario>(scenario: S, options?: CheckOptions<S['nodes']>): void
 export function check(scenario: Scenario, options: CheckOptions = {}): void {
-  const test = findCallerFile()
+  const { runner, file } = describeRunningTest()
+  const test = runner === 'node' ? findCallerFile() : file
   withOutputOfOneRun(() => checkPlans(scenario, options, test))
 }
 
@@ -94,7 +93,7 @@ function checkPlans(
   earlier?: CheckContext,
 ): void {
   is.satisfying('a scenario', isScenario)(scenario, 'the first argument of check()')
-  const { assert, file } = checkOptions(options, 'check()')
+  const { assert } = checkOptions(options, 'check()')
   watchForStalls()
   muteUntilRequestedStep()
   const chosenRuns = options.runs ?? fc.readConfigureGlobal().numRuns
@@ -106,8 +105,12 @@ function checkPlans(
     property?.judge === undefined,
     `check() cannot decide the distribution '${property?.name}' run by run; write expect(scenario).toUphold('${property?.name}').`,
   )
-  const checked = withOnlyProperty(scenario, property)
-  const location = locateScenario(scenario, { file, test })
+  const call =
+    earlier?.call ?? new ScenarioCall(scenario, options, { kind: 'check', testFile: test, property })
+  const checked = call.scenario
+  const seed = Number(
+    call.search.seed ?? options.seed ?? fc.readConfigureGlobal().seed ?? randomInt(2 ** 31),
+  )
   const given = options.plan ?? plans(checked)
   const varied = findVariedParameters(checked, given)
   let operations = findPlanSource(given)?.constraints.operations
@@ -124,23 +127,23 @@ function checkPlans(
       typeof assert === 'function'
         ? toPredicate(checked, (run) => histories.observe(() => assert(run)))
         : (run) => isExpectedOutcome(checked, run),
-    options: { ...options, runs },
-    isDeclared: declaresProperty(scenario, property),
+    options: { ...options, runs, seed },
     campaign: createCampaign(searched),
-    location,
+    call,
     owner:
       earlier?.owner ??
       (typeof assert === 'function' ? new AssertionOwner(options, test) : undefined),
   }
   context.campaign.countDepartures()
   replayCorpus(context, varied)
+  if (call.request) return noteUnusedStep(scenario.title)
   const request: CampaignRequest = {
     // A path repeats a failing plan, so nothing comes before it.
     offered: searchStages.filter(
       (kind) => options.path === undefined || searchPolicies[kind].isAimed,
     ),
     seedCount: runs === Infinity ? defaultRuns : runs,
-    firstNumber: options.seed ?? fc.readConfigureGlobal().seed ?? randomInt(2 ** 31),
+    firstNumber: seed,
     isOfOneProperty: property !== null,
     obstacle: toOmissionReason(scenario, findSearchObstacle(checked, given, assert)),
     effort: 'quick',
@@ -258,7 +261,7 @@ function replayCorpus(context: CheckContext, varied: Swarm): void {
     describeOutdatedOperations(context.options.plan, plan, path),
   )
   if (outcome !== null) throw new Error(outcome.text(plainPalette))
-  if (typeof context.options.assert === 'function')
+  if (context.owner || context.call.request?.failure.failsAssertion)
     replayAssertionFailures({ ...context, scenario })
 }
 
@@ -288,8 +291,7 @@ function announce(
   found: string,
   thrown?: unknown,
 ): FailurePublisher {
-  const { corpus = defaultCorpusFolder(), save = false } = context.options
-  const folder = save && corpus !== false ? corpus : undefined
+  const folder = context.call.corpus
   const failing = findViolation(context, plan, found)
   return failing === null
     ? announceAssertionFailure(context, plan, { cause: thrown, found, folder })
@@ -306,9 +308,8 @@ function findViolation(context: CheckContext, plan: Plan, found: string): Failin
     plan,
     property,
     found,
-    isDeclared: context.isDeclared,
-    file: context.location.name,
-    isRandom: options.seed === undefined,
+    call: context.call,
+    search: { seed: options.seed },
     // With custom plans or a custom assertion, failures from other plans would be irrelevant.
     ...(options.plan === undefined && typeof options.assert !== 'function' && { others: [] }),
   }
@@ -338,9 +339,9 @@ function explainViolation(
 }
 
 function describeFailingPlan(
-  { numRuns, seed, counterexamplePath }: PlanResults,
+  { numRuns, seed }: PlanResults,
   { runs, path }: CheckContext['options'],
 ): string {
   const prefix = path === undefined ? `Plan ${numRuns} of ${runs} fails` : 'The plan fails again'
-  return `${prefix}; to start from it: check(scenario, { seed: ${seed}, path: '${counterexamplePath}', … }).`
+  return `${prefix}, with seed ${seed}.`
 }

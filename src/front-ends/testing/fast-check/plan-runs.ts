@@ -18,7 +18,7 @@ import { checkSynchronously } from './compatibility.ts'
 export interface CheckContext extends ScenarioTest {
   readonly plans: fc.Arbitrary<Plan>
   readonly passes: (run: Run) => boolean
-  readonly options: CheckOptions & { readonly runs: number }
+  readonly options: CheckOptions & { readonly runs: number; readonly seed: number }
   readonly campaign: Campaign
   /** Set if `assert` is a function. */
   readonly owner: AssertionOwner | undefined
@@ -36,7 +36,7 @@ export function runPlans(
     const run = execute(generated)
     if (run !== null && !passes(run)) throw new ReturnedFalse()
   }
-  const defaults = { numRuns: runs, ...(seed !== undefined && { seed }) }
+  const defaults = { numRuns: runs, seed }
   return checkSynchronously(plans, predicate, { ...defaults, ...parameters })
 }
 

@@ -17,7 +17,6 @@ import { findScenario } from '../../../simulator/simulation/simulation.ts'
 import { explanationChecks } from '../failure-options.ts'
 import { generatedPlans } from '../history-samples.ts'
 import {
-  declaresProperty,
   findUnexpectedViolation,
   withOnlyProperty,
 } from '../property-under-test.ts'
@@ -25,7 +24,7 @@ import { reportDiagnostics } from '../report-diagnostics.ts'
 import { checkEmptyHistory } from './empty-histories.ts'
 import { type MatcherResult, toMatcherResult } from './expectation.ts'
 import { isInlineTest, isRun } from './received.ts'
-import { type ExplainedOptions, explainInTest, toUphold } from './uphold.ts'
+import { checkRequestedRun, createRunCall, type ExplainedOptions, explainInTest, toUphold } from './uphold.ts'
 
 /** The options of `toBeLinearizable`. */
 export interface LinearizableMatcherOptions extends ExplainedOptions {
@@ -49,6 +48,9 @@ export function toBeLinearizable<State, Input, Output>(
   allOptions: LinearizableMatcherOptions = {},
 ): MatcherResult {
   const { diagnostics: levels, ...options } = checkOptions(allOptions, 'toBeLinearizable()')
+  const source = isRun(received) && findScenario(received)
+  const requested = source && checkRequestedRun(this, source, linearizable(model), options)
+  if (requested) return toMatcherResult(this, toBeLinearizable, requested)
   const history = getHistory(received) as History<Input, Output>
   const diagnostics = new DiagnosticSet()
   const { verdict } = diagnostics.collect(() =>
@@ -59,7 +61,6 @@ export function toBeLinearizable<State, Input, Output>(
     isRun(received) && received.violations.some(({ property }) => property === noCrash.name)
   if (hasThrown && verdict === 'linearizable' && !this.isNot)
     return toUphold.call(this, received, options)
-  const source = isRun(received) && findScenario(received)
   const other = source && findUnexpectedViolation(source, received)
   if (source && (other || received.verdict === 'undecided'))
     diagnostics.add({
@@ -90,14 +91,12 @@ export function toBeLinearizable<State, Input, Output>(
       const scenario = withOnlyProperty(source, property)
       const { plan } = received
       const { name } = property
-      // Whether the scenario itself lists the property, so that the command line can check it.
-      const isDeclared = declaresProperty(source, property)
       if (simulate(scenario, { plan }).violations.some((violation) => violation.property === name))
         return explainInTest(this, options, {
           scenario,
           plan,
           property: name,
-          isDeclared,
+          call: createRunCall(this, source, property, options),
         })
     }
     const explainedResult = checkLinearizability(history, model)

@@ -25,7 +25,7 @@ import { corpusChecks, explanationChecks } from '../failure-options.ts'
 import { plainPalette } from '../palette.ts'
 import { withOutputOfOneRun } from '../passing-output.ts'
 import { reportDecision, reportDiagnostics } from '../report-diagnostics.ts'
-import { locateScenario } from '../scenario-file.ts'
+import { ScenarioCall } from '../scenario-call.ts'
 import { testScenario } from '../scenario-test.ts'
 import type { ExplainedOptions } from './uphold.ts'
 
@@ -38,7 +38,7 @@ export interface TestSuiteOptions extends ExplainedOptions {
   readonly seeds?: number
   /**
    * The folder of saved failures, which are replayed before any seed; `false` for none.
-   * @defaultValue `corpus` in the project
+   * @defaultValue `corpus` in the project, or `__failures__` beside the test if no file exports the scenario
    */
   readonly corpus?: string | false
   /**
@@ -104,7 +104,7 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
   describe(suite.title, () => {
     if (profiles.length === 0)
       it('upholds its properties', noTimeout, () => {
-        check(suite, seeds, 'whole')
+        check(createCall(suite), seeds, 'whole')
       })
     else if (suite.reaches.length > 0) it('reaches its goals', noTimeout, checkGoals)
     for (const profile of new Set(profiles))
@@ -115,12 +115,12 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
     if (searches.includes('rough') && suite.variable?.rough?.runsMax === undefined)
       it('with rough runs', noTimeout, () => {
         const seedCount = Math.ceil((shares?.rough ?? 1) * roughSeedShare * seeds)
-        check(pinParameters(withoutGoals, { rough: true }), seedCount, 'part', null)
+        check(createCall(pinParameters(withoutGoals, { rough: true })), seedCount, 'part', null)
       })
     if (shares)
       it('with contested runs', noTimeout, () => {
         const seedCount = countContestedSeeds(suite, seeds)
-        check(pinParameters(withoutGoals, contestedParameters), seedCount, 'part', null)
+        check(createCall(pinParameters(withoutGoals, contestedParameters)), seedCount, 'part', null)
       })
   })
 
@@ -128,7 +128,8 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
   function checkProfile(profile: Parameters[string]): void {
     const share = profiles.filter((other) => other === profile).length / profiles.length
     const scenario = pinParameters(withoutGoals, { faults: profile })
-    passedProfiles.set(profile, check(scenario, Math.ceil(share * seeds), 'part'))
+    const passed = check(createCall(scenario), Math.ceil(share * seeds), 'part')
+    if (passed) passedProfiles.set(profile, passed)
     if (passedProfiles.size < new Set(profiles).size) return
     const batch = mergeBatches(...passedProfiles.values())
     const decision = decideCampaign(withoutGoals, batch, { hasOnlyGaps: true })
@@ -140,32 +141,37 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
 
   /** A few seeds usually suffice. */
   function checkGoals(): void {
-    for (let seedCount = 1; seedCount < seeds; seedCount *= 4)
-      if (runCampaign(suite, seedCount, 'sample', null).verdict === 'passed') return
-    check(suite, seeds, 'part')
+    const call = createCall(suite)
+    for (let seedCount = 1; !call.request && seedCount < seeds; seedCount *= 4)
+      if (runCampaign(call, seedCount, 'sample', null).verdict === 'passed') return
+    check(call, seeds, 'part')
+  }
+
+  function createCall(variant: Scenario): ScenarioCall {
+    const testFile = expect.getState().testPath
+    return new ScenarioCall(suite, options, { kind: 'seeds', testFile, variant })
   }
 
   function check(
-    scenario: Scenario,
+    call: ScenarioCall,
     seedCount: number,
     extent: Extent,
     firstGuidedRun: number | null = 1,
-  ): Batch {
-    const { batch, text } = runCampaign(scenario, seedCount, extent, firstGuidedRun)
-    if (batch === undefined) throw new Error(runQuietly(() => text(plainPalette)).result)
+  ): Batch | undefined {
+    const { verdict, batch, text } = runCampaign(call, seedCount, extent, firstGuidedRun)
+    if (verdict !== 'passed') throw new Error(runQuietly(() => text(plainPalette)).result)
     return batch
   }
 
   function runCampaign(
-    scenario: Scenario,
+    call: ScenarioCall,
     seedCount: number,
     extent: Extent,
     firstGuidedRun: number | null,
   ) {
-    const location = locateScenario(suite, { file: options.file, test: expect.getState().testPath })
     const test = () =>
       testScenario(
-        { scenario, location, isDeclared: true, options },
+        { scenario: call.scenario, call, options },
         {
           seeds: listSeeds(1, seedCount),
           failuresMax: 1,

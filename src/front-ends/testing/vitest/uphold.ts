@@ -4,6 +4,7 @@ import { hasProperty } from '../../../failures/replay/adapt-failure.ts'
 import { isShrunkPlan } from '../../../failures/replay/failure-record.ts'
 import { restrictToFailure } from '../../../failures/replay/replay.ts'
 import { readFailure } from '../../../platform/corpus/corpus.ts'
+import { replayVariable } from '../../../platform/corpus/inline-failure.ts'
 import {
   describeNameAsSeed,
   describePassingReplay,
@@ -43,7 +44,6 @@ import {
 } from '../failure-options.ts'
 import { withOutputOfOneRun } from '../passing-output.ts'
 import {
-  declaresProperty,
   describeFailedScript,
   describeVacuousRun,
   findUnexpectedViolation,
@@ -53,7 +53,7 @@ import {
 } from '../property-under-test.ts'
 import { reportDiagnostics } from '../report-diagnostics.ts'
 import { formatUndecided, replaySavedFailure } from '../saved-plans.ts'
-import { locateScenario } from '../scenario-file.ts'
+import { ScenarioCall } from '../scenario-call.ts'
 import { type ScenarioTest, testScenario } from '../scenario-test.ts'
 import { createFailureAnnouncer } from '../shrinking-progress.ts'
 import { stopAtStartUpCrash } from '../start-up-crash.ts'
@@ -81,7 +81,7 @@ export interface UpholdOptions extends ExplainedOptions {
   readonly replay?: string
   /**
    * The folder of saved failures, which are replayed before any seed; `false` for none.
-   * @defaultValue `corpus` in the project
+   * @defaultValue `corpus` in the project, or `__failures__` beside the test if no file exports the scenario
    */
   readonly corpus?: string | false
   /**
@@ -139,12 +139,15 @@ export function toUphold(
             options,
           ),
         )
+  const counterpart = property && isRun(received) ? findCounterpart(scenario, property) : property
   // A run has printed its lines already.
-  const expectation = isRun(received)
-    ? runQuietly(() =>
-        checkRun(this, received, property && findCounterpart(scenario, property), options),
-      ).result
-    : withOutputOfOneRun(test, ({ isMet }) => isMet)
+  const checkGiven = () =>
+    isRun(received)
+      ? runQuietly(() => checkRun(this, received, counterpart, options)).result
+      : withOutputOfOneRun(test, ({ isMet }) => isMet)
+  const isOfOneRun = isRun(received) || saved !== undefined
+  const expectation =
+    (isOfOneRun && checkRequestedRun(this, scenario, counterpart, options)) || checkGiven()
   if (expectation.isMet) noteUnusedStep(scenario.title)
   return toMatcherResult(this, toUphold, expectation)
 }
@@ -213,8 +216,8 @@ function checkRun(
         return new CredentialFilter(scenario, run).hideInReport(
           `${isInjected ? 'After the injected faults, ' : ''}'${violated}' does not hold${formatMessageSuffix(run.violations.find((it) => it.property === violated)!)}`,
         )
-      const isDeclared = declaresProperty(scenario, property)
-      const failing = { scenario: checked, plan: run.plan, property: violated, isDeclared }
+      const call = createRunCall(state, scenario, property, options)
+      const failing = { scenario: checked, plan: run.plan, property: violated, call }
       return explainInTest(state, options, failing)
     },
   }
@@ -281,7 +284,7 @@ function checkSaved(
           plan: run.plan,
           property: run.violations[0]!.property,
           found: `It is a failure that was saved before.${note === null ? '' : ` ${note}`}`,
-          isDeclared: declaresProperty(scenario, property),
+          call: createRunCall(state, scenario, property, options),
         })
       return withRegion(region, () => whileMuted(explain))
     },
@@ -294,18 +297,15 @@ function checkScenario(
   property: Property | null,
   options: UpholdOptions,
 ): Expectation {
-  const { seeds = (property === null ? scenario.seeds : undefined) ?? 100, file } = options
+  const { seeds = (property === null ? scenario.seeds : undefined) ?? 100 } = options
   const [first, last] = typeof seeds === 'number' ? [1, seeds] : seeds
   // A report's regression test names its seed in this way.
   const namesOneSeed = typeof seeds !== 'number' && first === last
-  const test: ScenarioTest = {
-    scenario: withOnlyProperty(scenario, property),
-    location: locateScenario(scenario, { file, test: state.testPath }),
-    isDeclared: declaresProperty(scenario, property),
-    options,
-  }
+  const kind = state.isNot ? 'negated' : 'seeds'
+  const call = new ScenarioCall(scenario, options, { kind, testFile: state.testPath, property })
+  const test: ScenarioTest = { scenario: call.scenario, call, options }
   const announce = (plan: Plan, name: string, found: string) =>
-    announcePlan({ ...test, plan, property: name, found, file: test.location.name })
+    announcePlan({ ...test, plan, property: name, found })
   const { verdict, violated, text } = testScenario(test, {
     seeds: listSeeds(first, last),
     firstGuidedRun: namesOneSeed ? null : first,
@@ -314,13 +314,12 @@ function checkScenario(
     endsAtFailure: options.seeds === undefined && !state.isNot,
     isOfOneProperty: property !== null,
     scope: { extent: namesOneSeed ? 'sample' : 'whole' },
-    savesFailures: !state.isNot,
     ...(!state.isNot && { onProgress: createFailureAnnouncer(announce) }),
     ...(!(state.isNot || options.full || options.save) && {
       execute: stopAtStartUpCrash(test.scenario),
     }),
   })
-  if (verdict === 'passed')
+  if (verdict === 'passed' && call.request === null)
     reportDiagnostics(
       scenario,
       describeFailedScript(
@@ -350,12 +349,33 @@ function includesProperty(
   return property === null || violated === undefined || violated.includes(property.name)
 }
 
-/** Shrinks and explains a failing plan, locating its scenario's file from the current test. */
+/** For a matcher that is given one run. */
+export function createRunCall(
+  { testPath }: MatcherState,
+  scenario: Scenario,
+  property: Property | null,
+  options: ExplainedOptions,
+): ScenarioCall {
+  return new ScenarioCall(scenario, options, { kind: 'run', testFile: testPath, property })
+}
+
+/** Checks the run that the environment names, if that replaces the one that the matcher is given. */
+export function checkRequestedRun(
+  state: MatcherState,
+  scenario: Scenario,
+  property: Property | null,
+  options: ExplainedOptions,
+): Expectation | null {
+  if (!process.env[replayVariable] || state.isNot) return null
+  const { request } = createRunCall(state, scenario, property, options)
+  return request && runQuietly(() => checkSaved(state, scenario, property, request, options)).result
+}
+
+/** Shrinks and explains a failing plan. */
 export function explainInTest(
   state: MatcherState,
   options: ExplainedOptions,
-  failing: Omit<FailingPlan, 'file'>,
+  failing: FailingPlan,
 ): string {
-  const { name } = locateScenario(failing.scenario, { file: options.file, test: state.testPath })
-  return explainFailure({ ...failing, file: name }, options).text(getPalette(state))
+  return explainFailure(failing, options).text(getPalette(state))
 }

@@ -1,0 +1,179 @@
+// One call of a test function, such as `toUphold` or `simulated`. Its name is in the tokens that it
+// prints, and so decides which call takes the failure that the environment names.
+
+import { basename, dirname, join } from 'node:path'
+import type { FailureSource } from '../../failures/recording/create-failure-record.ts'
+import type { FailureRecord } from '../../failures/replay/failure-record.ts'
+import { digest } from '../../platform/compiler/files.ts'
+import { readCorpus } from '../../platform/corpus/corpus.ts'
+import { createFailureSource } from '../../platform/corpus/host.ts'
+import {
+  defaultCorpusName,
+  listOwnerNames,
+  type ReplayRequest,
+  readReplayRequest,
+} from '../../platform/corpus/inline-failure.ts'
+import type { NamedFailure } from '../../platform/corpus/named-replay.ts'
+import { formatPath, projectFolder } from '../../platform/corpus/project.ts'
+import { formatRegion } from '../../platform/corpus/region/region.ts'
+import type { SearchOptions } from '../../platform/corpus/token.ts'
+import { expandToken } from '../../platform/corpus/token-original.ts'
+import { getOrCreate, increment } from '../../simulator/data/collections.ts'
+import { equal } from '../../simulator/data/equal.ts'
+import { escapeForTerminal } from '../../simulator/data/format.ts'
+import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { type CurrentTest, describeRunningTest } from './current-test.ts'
+import { classifyOwner } from './request-owner.ts'
+import { noteRequestTaken, watchForSkippedReplay } from './test-file-end.ts'
+
+const slugLengthMax = 60
+
+/** By the run of a test file. */
+const callCounts = new WeakMap<object, Map<string, number>>()
+
+let hasExplainedSearch = false
+
+/** The digest separates titles that have the same slug. */
+export function formatFolderName(title: string): string {
+  const slug = title
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, '-')
+    .slice(0, slugLengthMax)
+  return `${slug}-${digest(title)}`.replace(/^-|(?<=-)-/g, '')
+}
+
+/** Counts a call, and numbers those with one title from the second on. */
+export function numberCall(title: string): string {
+  const { fileRun, file, attempt } = describeRunningTest()
+  const counts = getOrCreate(callCounts, fileRun, () => new Map<string, number>())
+  const count = increment(counts, `${file} ${attempt} ${title}`)
+  return count > 1 ? `${title} (${count})` : title
+}
+
+/** The fields of a failure that say where it comes from. */
+export type CallSource = FailureSource & Partial<FailureRecord>
+
+export class TestCall {
+  readonly test: CurrentTest = describeRunningTest()
+  readonly testFile: string
+  /** The call's name in tokens and saved failures: its file and a slug of its title. */
+  readonly name: string
+  /** Whether it has taken the failure that the environment names. */
+  hasTakenRequest = false
+  /** Whether no other test can own that failure, so that a token may become a file of this one. */
+  ownsRequest = false
+  protected readonly sameTitle: FailureRecord['sameTitle']
+  private readonly testPath: string
+  private replayed: FailureRecord | undefined
+
+  constructor(testFile: string | undefined, title: string, sameTitle?: FailureRecord['sameTitle']) {
+    this.testFile = testFile ?? 'test'
+    this.testPath = formatPath(this.testFile, projectFolder())
+    this.name = `${basename(this.testFile)}/${formatFolderName(title)}`
+    this.sameTitle = sameTitle
+    watchForSkippedReplay(testFile)
+  }
+
+  /** The folder of saved failures beside the test file. */
+  get ownCorpus(): string {
+    return formatPath(join(dirname(this.testFile), defaultCorpusName))
+  }
+
+  /** Returns the options that repeat a search, if the environment has a token for this call's. */
+  takeSearch(): SearchOptions {
+    const request = readReplayRequest()
+    if (request === null || !('search' in request) || !this.claim(request)) return {}
+    if (hasExplainedSearch) return request.search
+    hasExplainedSearch = true
+    const { engine, host } = request.failure
+    const origin = `lightcone ${engine}${host ? `, Node ${host.node}, ${formatRegion(host)}` : ''}`
+    process.stderr.write(
+      `lightcone: the token repeats a search, which needs the same code to find its failure. A pass does not show a fix. It was found with ${escapeForTerminal(origin)}.\n`,
+    )
+    return request.search
+  }
+
+  /**
+   * Returns the failure that the environment names, if it is this call's.
+   * @param folder The call's own saved failures, if any.
+   */
+  takeFailure(scenario: Scenario, folder: string | null): NamedFailure | null {
+    const request = readReplayRequest()
+    if (request === null || 'search' in request || !this.mayOwn(request.failure)) return null
+    const resolved = resolveToken(request, scenario, folder)
+    return this.claim(request, resolved) ? this.select(resolved) : null
+  }
+
+  /** Notes the failure that is replayed, whose original plan its next token or file keeps. */
+  protected select(named: NamedFailure): NamedFailure {
+    if (named.path === undefined) this.replayed = named.failure
+    return named
+  }
+
+  /** Once a test with this title is added or removed, a position says nothing, and all replay it. */
+  protected mayOwn({ sameTitle }: ReplayRequest['failure']): boolean {
+    return (
+      sameTitle?.count !== this.sameTitle?.count || sameTitle?.position === this.sameTitle?.position
+    )
+  }
+
+  protected identifyOwner(
+    request: ReplayRequest,
+    resolved: ReplayRequest,
+  ): ReturnType<typeof classifyOwner> {
+    const hasName = listOwnerNames(resolved).includes(this.name) && this.mayOwn(resolved.failure)
+    return hasName ? classifyOwner(request, this.testFile) : 'other'
+  }
+
+  private claim(request: ReplayRequest, resolved = request): boolean {
+    const owner = this.identifyOwner(request, resolved)
+    this.hasTakenRequest = owner !== 'other'
+    this.ownsRequest = owner === 'own'
+    if (this.hasTakenRequest) noteRequestTaken()
+    return this.hasTakenRequest
+  }
+
+  /** The fields of a token that identify this call. */
+  get identity(): Partial<FailureRecord> {
+    const { runner, name } = this.test
+    return {
+      ...(name !== undefined && { test: name }),
+      testPath: this.testPath,
+      ...(this.sameTitle && { sameTitle: this.sameTitle }),
+      ...(runner !== 'vitest' && { testRunner: runner }),
+    }
+  }
+
+  /** The fields of a saved failure that identify its test, and those that a token passes on. */
+  get source(): CallSource {
+    return { ...createFailureSource(this.name), ...this.identity, ...this.tokenFields }
+  }
+
+  protected get tokenFields(): Partial<FailureRecord> {
+    const { fromToken, original, isShrunk } = this.replayed ?? {}
+    return {
+      ...(fromToken && { fromToken }),
+      ...(original && { original }),
+      ...(isShrunk && { isShrunk }),
+    }
+  }
+}
+
+/** For a token, prefers a file of the same failure in the folder, which also has its schedule. */
+export function resolveToken(
+  named: NamedFailure,
+  scenario: Scenario,
+  folder: string | null,
+): NamedFailure {
+  if (named.path !== undefined) return named
+  const token = expandToken(scenario, named.failure)
+  const saved = folder === null ? [] : readCorpus(folder).saved
+  const file = saved.find(
+    ({ failure }) =>
+      failure.fromToken === token.fromToken ||
+      (['scenario', 'sameTitle', 'hash', 'plan'] as const).every((field) =>
+        equal(failure[field], token[field]),
+      ),
+  )
+  return file ?? { failure: token }
+}
