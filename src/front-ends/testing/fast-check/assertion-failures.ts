@@ -9,15 +9,12 @@ import { type FailureRecord, failureFormat } from '../../../failures/replay/fail
 import { summarizeMessage } from '../../../failures/replay/message-summary.ts'
 import { fitsScenario } from '../../../failures/replay/original-plan.ts'
 import { restrictToProperty } from '../../../failures/trials/trial-runner.ts'
-import { createFailureSource } from '../../../platform/corpus/host.ts'
 import { withRegion } from '../../../platform/corpus/region/region.ts'
 import {
   describeRegion,
   describeRegionDoubt,
   replayWhereFound,
 } from '../../../platform/corpus/region/test-replay.ts'
-import { createReplayArgument } from '../../../platform/corpus/replay-argument.ts'
-import { encodeToken } from '../../../platform/corpus/token.ts'
 import { locateSteps } from '../../../platform/runner/debugger/step-methods.ts'
 import { createSourceLocator } from '../../../platform/runner/loader/function-locations.ts'
 import { escapeForTerminal } from '../../../simulator/data/format.ts'
@@ -30,10 +27,11 @@ import { contradictsFixedParameters } from '../../../simulator/simulation/scenar
 import { simulate } from '../../../simulator/simulation/simulate.ts'
 import { addHiddenValuesNote } from '../../../simulator/trace/credentials.ts'
 import { selectSavedFailures } from '../corpus-selection.ts'
-import { formatReplayCommand, placeholderFileName, savedNote } from '../explained-failure.ts'
-import { FailurePublisher, type SavedFile } from '../failure-publisher.ts'
+import { FailurePublisher } from '../failure-publisher.ts'
 import { reportDiagnostics } from '../report-diagnostics.ts'
-import { formatStepNote, readRequestedStep } from '../step-debugging.ts'
+import { formatEnding } from '../report-ending.ts'
+import { getTokenCorpus } from '../scenario-test.ts'
+import { readRequestedStep } from '../step-debugging.ts'
 import type { AssertionOwner } from './assertion-owner.ts'
 import { type CheckContext, findFailure, type PlanResults } from './plan-runs.ts'
 import { describeOutdatedOperations } from './search-scope.ts'
@@ -120,10 +118,10 @@ function hasSameRun(scenario: Scenario, failure: FailureRecord): boolean {
 }
 
 function createAssertionError(
-  { scenario, location: { name: file } }: CheckContext,
+  { scenario, call, options, owner }: CheckContext,
   publisher: FailurePublisher,
   record: FailureRecord,
-  { cause, found, replayed }: { cause: unknown; found: string; replayed?: SavedFile },
+  { cause, found, isSaved }: { cause: unknown; found: string; isSaved?: boolean },
 ): Error {
   const { filter } = publisher
   const page = filter.collect(() => explain(scenario, record.plan, cause))
@@ -132,13 +130,7 @@ function createAssertionError(
   const located = locateSteps(scenario, record.plan, summary?.steps ?? [], {
     step: readRequestedStep(),
   })
-  const {
-    paragraphs,
-    link,
-    problems,
-    isStorable,
-    saved = replayed,
-  } = publisher.publish(record, page, [
+  const { paragraphs, ...publication } = publisher.publish(record, page, [
     [
       `✗ The assertion fails: ${getErrorMessage(cause)}`,
       ...(summary ? formatSummaryBody(summary) : []),
@@ -146,21 +138,15 @@ function createAssertionError(
     found,
     ['The script:', ...formatScript(scenario, record.plan).map((line) => `  ${line}`)].join('\n'),
   ])
-  const target = saved?.path ?? createReplayArgument(encodeToken(record))
-  const text = [
-    ...paragraphs,
-    link,
-    formatStepNote(located, saved ? {} : { failure: record }),
-    saved?.isNew && savedNote,
-    ...problems,
-    isStorable &&
-      formatReplayCommand(
-        file === null ? [target, placeholderFileName] : [target],
-        file,
-        'Only this test evaluates the assertion. To list the events of its run',
-      ),
-  ]
-  return new Error(addHiddenValuesNote(text.filter(Boolean).join('\n\n')), {
+  const ending = formatEnding(record, {
+    ...publication,
+    scenario,
+    call,
+    located,
+    search: { seed: options.seed },
+    offersSaving: call.offersSaving && owner !== undefined && !isSaved,
+  })
+  return new Error(addHiddenValuesNote([...paragraphs, ending].join('\n\n')), {
     cause: filter.hide(cause),
   })
 }
@@ -176,13 +162,13 @@ function explain(scenario: Scenario, plan: Plan, cause: unknown): ExplainedAsser
 
 /** A run that violates no property is saved under `noCrash`, which every scenario checks. */
 function createFailureRecord(
-  { scenario, location, owner }: CheckContext,
+  { scenario, call, owner }: CheckContext,
   plan: Plan,
   cause: unknown,
 ): FailureRecord {
   return {
     format: failureFormat,
-    ...createFailureSource(location.name ?? placeholderFileName),
+    ...call.source,
     property: noCrash.name,
     plan,
     hash: computeHash(scenario, plan),
