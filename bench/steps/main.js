@@ -12,11 +12,10 @@ import { raftSwarmTest } from 'lightcone/raft'
 import { coordinator, twoPhaseCommitSwarmTest } from 'lightcone/two-phase-commit'
 import { createRecordFromExplanation } from '../../src/failures/recording/create-failure-record.ts'
 import { addSchedule, addSteps } from '../../src/failures/regression/record-schedule.ts'
-import { RegressionSearch } from '../../src/failures/regression/regression-search.ts'
 import { recordSteps } from '../../src/failures/steps/record-steps.ts'
 import { sliceSteps } from '../../src/failures/steps/slice.ts'
 import { restrictToProperty } from '../../src/failures/trials/trial-runner.ts'
-import { replaySaved } from '../../src/platform/corpus/replay-saved.ts'
+import { replaySavedFailures } from '../../src/platform/corpus/replay-selected.ts'
 import { explainWithinBudget } from '../../src/platform/runner/reports/budgeted-explanation.ts'
 import { selectVariant } from '../../src/simulator/simulation/scenario/swarm.ts'
 import { searchForViolation } from '../bugs/hunt.ts'
@@ -95,8 +94,10 @@ function measureExplanation(scenario, { plan, violation }) {
 }
 
 function check(scenario, failure) {
-  const search = new RegressionSearch(scenario, { failureCount })
-  const { outcome, stale } = replaySaved(scenario, { path: '', failure }, {}, search)
+  // Only the first is replayed, with its share of the budget.
+  const failures = Array(failureCount).fill({ path: '', failure, role: 'own' })
+  const [{ status, result, stale }] = replaySavedFailures(scenario, failures)
+  const outcome = result?.outcome ?? status
   if (outcome === 'passes') return stale ? 'stale' : 'holds'
   return outcome === 'reproduced' || outcome === 'drifted' ? 'fails' : outcome
 }

@@ -1,24 +1,15 @@
 // Replays saved failures in tests. Each has a plan (the run's inputs), and they are kept in a
 // folder called the corpus.
 
-import { RegressionSearch } from '../../failures/regression/regression-search.ts'
 import { hasProperty } from '../../failures/replay/adapt-failure.ts'
 import type { FailureRecord } from '../../failures/replay/failure-record.ts'
 import type { CheckedFailure } from '../../platform/corpus/checked-failure.ts'
 import { formatPath } from '../../platform/corpus/project.ts'
 import { withRegion } from '../../platform/corpus/region/region.ts'
-import { describeRegionDoubt, type ReplayRegion } from '../../platform/corpus/region/test-replay.ts'
-import {
-  checkSavedFailure,
-  hasFittingPlan,
-  unfitAdvice,
-} from '../../platform/corpus/replay-saved.ts'
-import { describeSkippedFault } from '../../platform/corpus/skipped-fault.ts'
-import { describeStaleFailure } from '../../platform/corpus/stale-failure.ts'
-import { checkTentatively } from '../../platform/corpus/tentative-replay.ts'
+import type { FailureToReplay } from '../../platform/corpus/replay-notes.ts'
+import { createReplayError, replaySavedFailures } from '../../platform/corpus/replay-selected.ts'
 import { toOperand } from '../../platform/shell-command.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
-import { UsageError } from '../../simulator/kernel/errors.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import {
@@ -28,39 +19,13 @@ import {
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { type SelectedFailure, selectSavedFailures } from './corpus-selection.ts'
 import type { SavedFile } from './failure-publisher.ts'
-import { getPropertyOutcome, type PropertyOutcome } from './property-under-test.ts'
+import { getPropertyOutcome } from './property-under-test.ts'
 import { reportDiagnostics } from './report-diagnostics.ts'
 import type { ScenarioLocation } from './scenario-file.ts'
 
-/** The result of replaying a saved failure. */
-export interface ReplayedPlan extends ReplayRegion {
+/** The replay of a saved failure. */
+export interface ReplayedPlan extends Pick<CheckedFailure, 'region'> {
   readonly run: Run
-  /** The property that was checked. It is another one if the saved one has gone. */
-  readonly property: string
-  /** Whether the property held in the replay. */
-  readonly finding: PropertyOutcome
-  /** Says which run fails, unless both the shrunk plan and the original do. */
-  readonly note: string | null
-  /** If it passes without reaching the saved situation, a clause that says what is missing. */
-  readonly stale?: string
-  /** If it passes without a fault that the scenario cannot have, a clause that says why not. */
-  readonly skipped?: string
-}
-
-/**
- * Replays a saved failure and, given a search, the runs near it.
- * @throws UsageError if its plan no longer fits the scenario.
- */
-export function replaySavedFailure(
-  scenario: Scenario,
-  saved: FailureRecord,
-  search: RegressionSearch | null = null,
-): ReplayedPlan {
-  return toReplayedPlan(checkSavedFailure(scenario, saved, search))
-}
-
-function toReplayedPlan({ result, ...rest }: CheckedFailure): ReplayedPlan {
-  return { run: result.run, finding: getPropertyOutcome(result.run), ...rest }
 }
 
 /**
@@ -88,28 +53,21 @@ export function findFailingSavedFailure(
   failsTest: (replayed: ReplayedPlan) => boolean = () => true,
 ): FailingSavedFailure | null {
   const { saved, unreadable } = selectSavedFailures(scenario, location, corpus)
-  const search = new RegressionSearch(scenario, {
-    failureCount: saved.filter(({ isCertain }) => isCertain).length,
-  })
+  const failures = saved
+    .filter((selected) => concernsTest(scenario, selected))
+    .map((selected) => ({ ...selected, role: getRole(selected) }))
   const diagnostics: Diagnostic[] = []
-  for (const selected of saved) {
+  for (const replayed of replaySavedFailures(scenario, failures)) {
+    if (replayed.status === 'foreign') continue
+    if (replayed.status !== 'replayed') return { message: createReplayError(replayed).message }
+    const { selected, region, property } = replayed
     const { path, failure, isCertain } = selected
-    if (contradictsFixedParameters(scenario, failure.plan)) continue
-    let replayed: ReplayedPlan | null
-    try {
-      replayed = replaySelected(scenario, selected, search)
-    } catch (error) {
-      if (!(error instanceof UsageError)) throw error
-      const advice = hasFittingPlan(scenario, failure) ? '' : `\n${unfitAdvice}`
-      return { message: `The saved failure ${path} cannot be replayed: ${error.message}${advice}` }
-    }
-    if (replayed?.stale) diagnostics.push(describeStaleFailure(path, replayed.stale))
-    if (replayed?.skipped) diagnostics.push(describeSkippedFault(path, replayed.skipped))
-    if (replayed?.doubt) diagnostics.push(describeRegionDoubt(path, replayed.doubt))
-    if (replayed === null || replayed.finding === 'upheld') continue
-    if (!withRegion(replayed.region, () => failsTest(replayed))) continue
-    if (replayed.finding === 'undecided')
-      return { message: formatUndecided(`The saved failure ${path}`) }
+    if (isExpectedIn(scenario, failure.plan, property)) continue
+    diagnostics.push(...replayed.diagnostics)
+    const { run } = replayed.result
+    const finding = getPropertyOutcome(run)
+    if (finding === 'upheld' || !withRegion(region, () => failsTest({ run }))) continue
+    if (finding === 'undecided') return { message: formatUndecided(`The saved failure ${path}`) }
     const caveat =
       isCertain || selected.isRequested
         ? ''
@@ -118,6 +76,7 @@ export function findFailingSavedFailure(
     const found = `It is a failure that was saved before, as ${path}.${caveat}${note}`
     return {
       ...replayed,
+      run,
       found,
       selected,
       saved: { path, isNew: false, ...getScenarioFileHint(failure, location) },
@@ -131,22 +90,18 @@ export function findFailingSavedFailure(
   }
 }
 
-/**
- * Returns `null` if the failure does not concern this test.
- * @throws UsageError if it belongs to this scenario, but its plan does not fit.
- */
-function replaySelected(
+function concernsTest(
   scenario: Scenario,
   { failure, isCertain, isOrphaned, declared }: SelectedFailure,
-  search: RegressionSearch,
-): ReplayedPlan | null {
+): boolean {
+  if (contradictsFixedParameters(scenario, failure.plan)) return false
   const hasLostProperty = (isCertain || isOrphaned) && !hasProperty(declared, failure)
-  if (!isUnderTest(scenario, failure) && !hasLostProperty) return null
-  const checked = isCertain
-    ? checkSavedFailure(scenario, failure, search)
-    : checkTentatively(scenario, failure, isOrphaned ? search : null)
-  if (checked === null || isExpectedIn(scenario, failure.plan, checked.property)) return null
-  return toReplayedPlan(checked)
+  return hasLostProperty || isUnderTest(scenario, failure)
+}
+
+function getRole({ isCertain, isOrphaned }: SelectedFailure): FailureToReplay['role'] {
+  if (isCertain) return 'own'
+  return isOrphaned ? 'orphaned' : 'uncertain'
 }
 
 function isUnderTest(scenario: Scenario, { plan, property }: FailureRecord): boolean {

@@ -1,7 +1,10 @@
-// Decides what has become of a saved failure. Every front end does so with `checkSavedFailure`.
+// Decides what has become of a saved failure. `replay-selected.ts` does so for a list of them.
 
 import { findDisallowedFault } from '../../failures/regression/disallowed-fault.ts'
-import { RegressionSearch, recurrenceNote } from '../../failures/regression/regression-search.ts'
+import {
+  type RegressionSearch,
+  recurrenceNote,
+} from '../../failures/regression/regression-search.ts'
 import {
   hasExplicitPins,
   skipExcessOutages,
@@ -14,69 +17,28 @@ import {
   extendFailure,
   isUnshrunkGuided,
   type Replay,
-  type ReplayOutcome,
   replayUnchanged,
 } from '../../failures/replay/replay.ts'
-import { noteRun } from '../../failures/replay/run-credentials.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { escapeForTerminal } from '../../simulator/data/format.ts'
-import { UsageError } from '../../simulator/kernel/errors.ts'
 import { type Plan, restoreDrawnPlan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { isExpectedIn, selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
+import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../simulator/simulation/simulate.ts'
-import type { Run, SimulationOptions } from '../../simulator/simulation/simulation.ts'
+import type { Run } from '../../simulator/simulation/simulation.ts'
 import { type CheckedFailure, isStillFailing } from './checked-failure.ts'
-import type { SavedFailure } from './corpus.ts'
 import { appendHostDifferences } from './host.ts'
 import { describeRegion, judgeRun, replayWhereFound } from './region/test-replay.ts'
 import { checkAgainstAllProperties } from './renamed-property.ts'
-
-/** The result of replaying a saved failure against the current code. */
-export interface SavedOutcome {
-  readonly path: string
-  /** The scenario's name. */
-  readonly scenario: string
-  readonly property: string
-  /** The property that the file names, if another one is violated in its place. */
-  readonly savedProperty?: string
-  /**
-   * `reproduced`: it fails with the saved trace. `drifted`: it fails with a different trace.
-   * `unfit`: its saved inputs no longer match the scenario. `undecided` also covers a
-   * scenario that fails to load, a refused mistake in its code and a handler that never returns.
-   */
-  readonly outcome: ReplayOutcome | 'unfit'
-  /** The violation message, or the reason why the replay was inconclusive. */
-  readonly message: string | null
-  /** If the replay throws, the error's type and source location. */
-  readonly origin?: string
-  /**
-   * Names a fault that the scenario does not allow, or says which run fails, unless both plans do.
-   * If none does, it names the step at which the failure ends.
-   */
-  readonly note?: string
-  /** If it passes without reaching the saved situation, a clause that says what is missing. */
-  readonly stale?: string
-  /** If it passes without a fault that the scenario cannot have, a clause that says why not. */
-  readonly skipped?: string
-  /** Set if no handler throws, but the failure is that of an `assert` function. */
-  readonly needsTest?: true
-  /** If it passes, a property that its plan violates all the same. Only `corpus prune` looks. */
-  readonly otherViolation?: string
-  /** For a failure that names another scenario, the file of the one in which it fails. */
-  readonly scenarioFile?: string
-  /** True if the scenario expects this property to be violated. */
-  readonly isExpected: boolean
-}
 
 export const assertionNote = 'failed an assert function of check(), which only its test evaluates'
 
 type CheckedPlans = Omit<CheckedFailure, 'property'>
 
-interface CheckOptions extends SimulationOptions {
+export interface CheckOptions {
   /**
-   * Runs a plan of an inline test, with all properties. Any violation then counts as the failure,
-   * because the test's assertions and its termination are one check.
+   * Runs a plan with all of a test's checks. Any violation then counts as the failure, because the
+   * test's assertions and its termination are one check.
    */
   readonly executeTest?: (plan: Plan) => Run
 }
@@ -110,6 +72,11 @@ function checkInCurrentRegion(
   search: RegressionSearch | null,
   options: CheckOptions,
 ): CheckedFailure {
+  // An `assert` function may expect any fault or node of its plan, so the plan is not adapted.
+  if (saved.failsAssertion && options.executeTest) {
+    const result = toReplay(scenario, saved, options.executeTest(saved.plan))
+    return { result, property: saved.property, note: null }
+  }
   const failure = adaptNodes(scenario, saved)
   const check = (record: FailureRecord, maySearch: boolean) => ({
     ...checkPlans(scenario, record, maySearch ? search : null, options),
@@ -162,13 +129,13 @@ function explainSkip(checked: CheckedPlans, reason: string | undefined): Checked
 function createReplayer(
   scenario: Scenario,
   failure: FailureRecord,
-  { executeTest, ...options }: CheckOptions,
+  { executeTest }: CheckOptions,
   onSkip: (reason: string) => void,
 ): (record: FailureRecord) => Replay {
   const replayRecord = (record: FailureRecord, isOriginal: boolean): Replay => {
     const result = executeTest
-      ? replayTest(scenario, record, executeTest)
-      : replayProperty(scenario, record, isOriginal, options)
+      ? toReplay(scenario, record, executeTest(extendFailure(scenario, record, scenario).plan))
+      : replayProperty(scenario, record, isOriginal)
     const skipped = result.run.verdict === 'violated' && skipLatePins(scenario, result.run)
     if (!skipped || hasExplicitPins(scenario, failure)) return result
     const repeated = replayRecord({ ...record, plan: skipped.plan }, isOriginal)
@@ -208,17 +175,12 @@ function replayAndSearch(
  * A replay is undecided if it now violates another safety property instead. Only a plan that was
  * not shrunk is certain to respect what those assume.
  */
-function replayProperty(
-  scenario: Scenario,
-  record: FailureRecord,
-  isOriginal: boolean,
-  options: SimulationOptions,
-): Replay {
+function replayProperty(scenario: Scenario, record: FailureRecord, isOriginal: boolean): Replay {
   const others = scenario.holds.filter(
     ({ name, type }) => name !== record.property && (type === 'always' || type === 'history'),
   )
   // Shared memory could hide the bug.
-  const result = replayUnchanged(scenario, record, { ...options, messages: 'checked' })
+  const result = replayUnchanged(scenario, record, { messages: 'checked' })
   const { plan } = record
   if (result.outcome !== 'passes' || others.length === 0) return result
   const drawn = restoreDrawnPlan(scenario, plan)
@@ -227,10 +189,7 @@ function replayProperty(
     ? equal(plan.operations, drawn.operations)
     : equal(plan, drawn)
   if (!isOriginal && !isUnshrunk) return result
-  const run = simulate(scenario, {
-    ...options,
-    plan: extendFailure(scenario, record, scenario).plan,
-  })
+  const run = simulate(scenario, { plan: extendFailure(scenario, record, scenario).plan })
   const violations = run.violations.filter(({ property }) =>
     others.some(({ name }) => name === property),
   )
@@ -239,12 +198,7 @@ function replayProperty(
     : result
 }
 
-function replayTest(
-  scenario: Scenario,
-  record: FailureRecord,
-  execute: (plan: Plan) => Run,
-): Replay {
-  const run = execute(extendFailure(scenario, record, scenario).plan)
+function toReplay(scenario: Scenario, record: FailureRecord, run: Run): Replay {
   if (run.verdict === 'violated')
     return { outcome: run.hash === record.hash ? 'reproduced' : 'drifted', run, drift: null }
   return { outcome: passesToEndOfPlan(scenario, run) ? 'passes' : 'undecided', run, drift: null }
@@ -263,23 +217,6 @@ export function describeUndecidedReplay({ violations: [other] }: Run): string {
     : `the run ends in another violation, ${other.property}: ${escapeForTerminal(other.message)}`
 }
 
-/** Checks a saved failure, and returns its outcome as plain data. */
-export function replaySaved(
-  scenario: Scenario,
-  { path, failure }: SavedFailure,
-  options: SimulationOptions = {},
-  search = new RegressionSearch(scenario),
-): SavedOutcome {
-  try {
-    const checked = checkSavedFailure(scenario, failure, search, options)
-    return toSavedOutcome(scenario, { path, failure }, checked)
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error
-    const outcome = hasFittingPlan(scenario, failure) ? 'undecided' : 'unfit'
-    return createInconclusiveOutcome({ path, failure }, outcome, error)
-  }
-}
-
 /** If so, an error in the replay is a mistake in the code. */
 export function hasFittingPlan(scenario: Scenario, failure: FailureRecord): boolean {
   return acceptsPlan(scenario, dropIdleClients(scenario, failure).plan)
@@ -287,51 +224,3 @@ export function hasFittingPlan(scenario: Scenario, failure: FailureRecord): bool
 
 export const unfitAdvice =
   'If you have renamed a node, rename it in the file too. If the scenario can no longer have this run, delete the file.'
-
-export function toSavedOutcome(
-  scenario: Scenario,
-  { path, failure }: SavedFailure,
-  { result: { outcome, run }, property: checked, note, stale, skipped }: CheckedFailure,
-): SavedOutcome {
-  const violation = run.violations.find((it) => it.property === checked)
-  const property = violation?.property ?? failure.property
-  if (violation) noteRun(scenario, run)
-  const origin = violation?.origin
-  return {
-    path,
-    scenario: failure.scenario,
-    property,
-    ...(property !== failure.property && { savedProperty: failure.property }),
-    outcome,
-    message: outcome === 'undecided' ? describeUndecidedReplay(run) : (violation?.message ?? null),
-    ...(origin !== undefined && { origin }),
-    ...(note !== null && { note }),
-    ...(stale !== undefined && { stale }),
-    ...(skipped !== undefined && { skipped }),
-    ...(failure.failsAssertion && outcome === 'passes' && { needsTest: true }),
-    isExpected: isExpectedIn(scenario, failure.plan, property),
-  }
-}
-
-/** Returns the outcome of a saved failure that could not be run. */
-export function createInconclusiveOutcome(
-  { path, failure: { scenario, property } }: SavedFailure,
-  outcome: 'unfit' | 'undecided',
-  { message }: Pick<UsageError, 'message'>,
-): SavedOutcome {
-  return { path, scenario, property, outcome, message, isExpected: false }
-}
-
-export function isInconclusive({ outcome }: SavedOutcome): boolean {
-  return outcome === 'unfit' || outcome === 'undecided'
-}
-
-/** Returns true if a violation that the scenario does not expect still occurs. */
-export function isUnexpectedFailure(saved: SavedOutcome): boolean {
-  return isStillFailing(saved) && !saved.isExpected
-}
-
-/** Returns true if a fixed failure passes, or an expected violation still occurs. */
-export function hasExpectedOutcome(saved: SavedOutcome): boolean {
-  return !isInconclusive(saved) && (saved.outcome === 'passes') !== saved.isExpected
-}

@@ -1,4 +1,4 @@
-// Replays a saved failure that may belong to another scenario, as after its file has been renamed.
+// Replays a saved failure that may belong to another scenario or test, as after a rename.
 
 import { findDisallowedFault } from '../../failures/regression/disallowed-fault.ts'
 import type { RegressionSearch } from '../../failures/regression/regression-search.ts'
@@ -11,26 +11,30 @@ import { faultLabel } from '../../simulator/faults/label.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { SharingError } from '../../simulator/simulation/isolation/object-contents.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
-import { type Plan, restoreDrawnPlan } from '../../simulator/simulation/scenario/plan.ts'
+import { restoreDrawnPlan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import type { Run, SimulationOptions } from '../../simulator/simulation/simulation.ts'
-import { type CheckedFailure, isStillFailing } from './checked-failure.ts'
-import { checkSavedFailure, hasFittingPlan } from './replay-saved.ts'
+import type { Run } from '../../simulator/simulation/simulation.ts'
+import type { CheckedFailure } from './checked-failure.ts'
+import { type CheckOptions, checkSavedFailure, hasFittingPlan } from './replay-saved.ts'
 
 /**
  * Returns `null` unless the failure recurs, and is one of this scenario: its run is the saved one, or
- * the scenario allows its faults.
+ * the scenario allows its faults. Inline tests often share a body and differ only in their options,
+ * so there even the saved run counts only if these allow its faults and operations.
  * @throws SharingError if nodes share memory, which could hide the failure.
  */
 export function checkTentatively(
   scenario: Scenario,
   failure: FailureRecord,
   search: RegressionSearch | null,
-  options: SimulationOptions = {},
+  options: CheckOptions = {},
 ): CheckedFailure | null {
+  const isInline = options.executeTest !== undefined
   try {
-    const isPossible = allowsFaultKinds(scenario, failure)
-    const hasName = hasProperty(scenario, failure)
+    if (isInline && !(hasFittingPlan(scenario, failure) && couldGenerate(scenario, failure)))
+      return null
+    const isPossible = isInline || allowsFaultKinds(scenario, failure)
+    const hasName = isInline || hasProperty(scenario, failure)
     const checked = checkSavedFailure(
       scenario,
       failure,
@@ -38,39 +42,18 @@ export function checkTentatively(
       options,
     )
     const { outcome, run } = checked.result
-    if (!isStillFailing(checked.result)) return null
-    if (outcome === 'reproduced') return checked
-    // Every scenario has `no-crash`, and the operations of another may make correct code throw.
-    const isSameFailure = failure.property === noCrash.name ? hasMessage(run, failure) : hasName
-    return isPossible && (isSameFailure || couldGenerate(scenario, failure)) ? checked : null
-  } catch (error) {
-    if (error instanceof UsageError && !(error instanceof SharingError)) return null
-    throw error
-  }
-}
-
-/**
- * The same for an inline test. Tests often share a body and differ only in their options, so even the
- * saved run counts only if these allow its faults and operations.
- */
-export function checkTentativelyInTest(
-  scenario: Scenario,
-  failure: FailureRecord,
-  search: RegressionSearch,
-  executeTest: (plan: Plan) => Run,
-): CheckedFailure | null {
-  try {
-    if (!hasFittingPlan(scenario, failure) || !couldGenerate(scenario, failure)) return null
-    const checked = checkSavedFailure(scenario, failure, search, { executeTest })
-    const { outcome, run } = checked.result
     if (outcome !== 'drifted') return outcome === 'reproduced' ? checked : null
+    // Every scenario has `no-crash`, and the operations of another may make correct code throw.
     const isSameFailure =
       failure.property === noCrash.name
         ? hasMessage(run, failure)
-        : run.violations.some(({ property }) => property === failure.property)
-    return isSameFailure ? checked : null
+        : isInline
+          ? run.violations.some(({ property }) => property === failure.property)
+          : hasName
+    if (isInline) return isSameFailure ? checked : null
+    return isPossible && (isSameFailure || couldGenerate(scenario, failure)) ? checked : null
   } catch (error) {
-    if (error instanceof UsageError) return null
+    if (error instanceof UsageError && (isInline || !(error instanceof SharingError))) return null
     throw error
   }
 }

@@ -11,10 +11,10 @@ import { ScheduledRun } from '../../../src/failures/schedules/scheduled-run.ts'
 import { findFailingSavedFailure } from '../../../src/front-ends/testing/saved-plans.ts'
 import { saveFailure } from '../../../src/platform/corpus/corpus.ts'
 import { formatFailureJson } from '../../../src/platform/corpus/failure-json.ts'
-import { replaySaved } from '../../../src/platform/corpus/replay-saved.ts'
 import { version } from '../../../src/platform/version.ts'
 import { listSeeds, runCampaign } from '../../../src/search/campaign/campaign.ts'
 import { atCall } from '../../../src/simulator/faults/call-fault.ts'
+import { replaySaved } from '../../platform/corpus/replay-one.ts'
 import { catchFailure } from '../../real-code/inline/run-once.ts'
 import { calmPlan, createAccount, lostAckPlan } from './account.ts'
 import { addScheduleAndSteps } from './complete-record.ts'
@@ -24,12 +24,7 @@ const source = { engine: version, scenario: 'account' }
 const unnamed = createFailureRecord(account, lostAckPlan, 'once', source)
 const failure = addScheduleAndSteps(account, unnamed)
 const check = (scenario, record = failure) =>
-  replaySaved(
-    scenario,
-    { path: 'a.json', failure: record },
-    {},
-    new RegressionSearch(scenario, { failureCount: 20 }),
-  )
+  replaySaved(scenario, { path: 'a.json', failure: record }, 20)
 
 function createFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'lightcone-'))

@@ -16,12 +16,12 @@ import {
   seconds,
 } from 'lightcone'
 import { type SimulatedOptions, simulated } from 'lightcone/inline'
+import { replaySaved } from '../../platform/corpus/replay-one.ts'
 import 'lightcone/vitest'
 import { describe, expect, test } from 'vitest'
 import { createFailureRecord } from '../../../src/failures/recording/create-failure-record.ts'
 import { skipExcessOutages, skipLatePins } from '../../../src/failures/regression/skipped-faults.ts'
 import { readFailure } from '../../../src/platform/corpus/corpus.ts'
-import { replaySaved } from '../../../src/platform/corpus/replay-saved.ts'
 import { encodeToken } from '../../../src/platform/corpus/token.ts'
 import { simulate } from '../../../src/simulator/simulation/simulate.ts'
 import { createCorpus } from '../../front-ends/testing/temporary-corpus.ts'

@@ -4,10 +4,10 @@ import { createFailureRecord } from '../../../src/failures/recording/create-fail
 import type { FailureRecord } from '../../../src/failures/replay/failure-record.ts'
 import { replay } from '../../../src/failures/replay/replay.ts'
 import { shrink } from '../../../src/failures/shrink/shrink.ts'
-import { replaySaved } from '../../../src/platform/corpus/replay-saved.ts'
 import { encodeToken, parseToken } from '../../../src/platform/corpus/token.ts'
 import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../../src/simulator/simulation/scenario/scenario.ts'
+import { replaySaved } from '../../platform/corpus/replay-one.ts'
 
 interface Variant {
   readonly size?: number

@@ -13,11 +13,12 @@ import {
 import { describe, expect, it } from 'vitest'
 import { createFailureRecord } from '../../../src/failures/recording/create-failure-record.ts'
 import { shrink } from '../../../src/failures/shrink/shrink.ts'
-import { hasExpectedOutcome, replaySaved } from '../../../src/platform/corpus/replay-saved.ts'
+import { hasExpectedOutcome } from '../../../src/platform/corpus/saved-outcome.ts'
 import { compareChangedRun } from '../../../src/platform/runner/workers/what-if-worker.ts'
 import { GuidedSearch } from '../../../src/search/guided/guided-search.ts'
 import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 import { forgetfulVoters, oneLeaderATerm } from '../../failures/shrink/forgetful-voters.ts'
+import { replaySaved } from './replay-one.ts'
 
 const { plan, property } = shrink(forgetfulVoters, planOf(forgetfulVoters, 11), 'one leader a term')
 const names = { engine: '0.1.0', scenario: 'voters/forget' }

@@ -9,15 +9,14 @@ import {
   removeFailure,
   type SavedFailure,
 } from '../../../platform/corpus/corpus.ts'
+import { assertionNote, unfitAdvice } from '../../../platform/corpus/replay-saved.ts'
 import {
-  assertionNote,
   createInconclusiveOutcome,
   hasExpectedOutcome,
   isInconclusive,
   type SavedOutcome,
-  unfitAdvice,
-} from '../../../platform/corpus/replay-saved.ts'
-import { replaySavedFailures } from '../../../platform/runner/campaign/saved-failures.ts'
+} from '../../../platform/corpus/saved-outcome.ts'
+import { replayInThreads } from '../../../platform/runner/campaign/saved-failures.ts'
 import {
   describeAmbiguousName,
   findSingleScenarioFile,
@@ -186,9 +185,9 @@ async function replayScenarioFailures(
     return failAll('unfit', error)
   }
   try {
-    return await replaySavedFailures(
+    return await replayInThreads(
       { file, scenario: await loadScenario(file) },
-      saved,
+      saved.map((entry) => ({ ...entry, role: 'own' })),
       stallTimeoutMs,
       checksAllProperties,
     )

@@ -2,11 +2,8 @@
 // scenario or folder, then a summary.
 
 import type { UnreadableFile } from '../../../platform/corpus/corpus.ts'
-import {
-  hasExpectedOutcome,
-  type SavedOutcome,
-  unfitAdvice,
-} from '../../../platform/corpus/replay-saved.ts'
+import { unfitAdvice } from '../../../platform/corpus/replay-saved.ts'
+import { hasExpectedOutcome, type SavedOutcome } from '../../../platform/corpus/saved-outcome.ts'
 import type { LoadedScenario } from '../../../platform/runner/loader/scenario-loader.ts'
 import { formatCommand } from '../../../platform/shell-command.ts'
 import { addTallies } from '../../../search/campaign/batch.ts'

@@ -9,6 +9,7 @@ import { basename, dirname, extname, join, resolve } from 'node:path'
 import { readCorpus, type SavedFailure } from '../../../platform/corpus/corpus.ts'
 import { defaultCorpusName, parseTestFileName } from '../../../platform/corpus/inline-failure.ts'
 import { formatPath, getNameWithin, projectFolder } from '../../../platform/corpus/project.ts'
+import type { FailureToReplay } from '../../../platform/corpus/replay-notes.ts'
 import { quoteShellArgument, toOperand } from '../../../platform/shell-command.ts'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import type { Diagnostic } from '../../../simulator/kernel/diagnostics.ts'
@@ -53,7 +54,7 @@ export function findOrphanedFailures(file: FinishedFile): Diagnostic[] {
 }
 
 /** For a test that is running: the failures that it may have saved under a former name or path. */
-export function listOrphansForTest(call: FailureFiles): SavedFailure[] {
+export function listOrphansForTest(call: FailureFiles): FailureToReplay[] {
   const { testFile: path } = call
   const current = findCurrentTest()
   const listProject = () =>
@@ -66,9 +67,9 @@ export function listOrphansForTest(call: FailureFiles): SavedFailure[] {
     ![title, title.replace(/ \(\d+\)$/, '')].some((it) => current.titles.includes(it))
   return ignoreFileErrors(() =>
     listUnusedFolders({ path, calls: [call] }, listProject).flatMap(({ folder, isFileGone }) =>
-      readCorpus(formatPath(folder)).saved.filter(
-        ({ failure }) => isFileGone || isTitleGone(folder, failure.testTitle),
-      ),
+      readCorpus(formatPath(folder))
+        .saved.filter(({ failure }) => isFileGone || isTitleGone(folder, failure.testTitle))
+        .map((saved) => ({ ...saved, role: 'orphaned' as const })),
     ),
   )
 }

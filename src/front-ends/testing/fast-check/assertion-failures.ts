@@ -11,12 +11,8 @@ import { fitsScenario } from '../../../failures/replay/original-plan.ts'
 import { restrictToProperty } from '../../../failures/trials/trial-runner.ts'
 import { createFailureSource } from '../../../platform/corpus/host.ts'
 import { withRegion } from '../../../platform/corpus/region/region.ts'
-import {
-  describeRegion,
-  describeRegionDoubt,
-  replayWhereFound,
-} from '../../../platform/corpus/region/test-replay.ts'
 import { createReplayArgument } from '../../../platform/corpus/replay-argument.ts'
+import { replaySavedFailures } from '../../../platform/corpus/replay-selected.ts'
 import { encodeToken } from '../../../platform/corpus/token.ts'
 import { locateSteps } from '../../../platform/runner/debugger/step-methods.ts'
 import { createSourceLocator } from '../../../platform/runner/loader/function-locations.ts'
@@ -28,6 +24,7 @@ import type { Plan } from '../../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
 import { contradictsFixedParameters } from '../../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../../simulator/simulation/simulate.ts'
+import type { Run } from '../../../simulator/simulation/simulation.ts'
 import { addHiddenValuesNote } from '../../../simulator/trace/credentials.ts'
 import { selectSavedFailures } from '../corpus-selection.ts'
 import { formatReplayCommand, placeholderFileName, savedNote } from '../explained-failure.ts'
@@ -71,38 +68,60 @@ export function explainAssertionFailure(
 export function replayAssertionFailures(context: CheckContext): void {
   const { scenario, location, options, owner } = context
   const { saved } = selectSavedFailures(scenario, location, options.corpus)
-  const notes: Diagnostic[] = []
-  for (const { path, failure, isCertain } of saved) {
-    if (!failure.failsAssertion || contradictsFixedParameters(scenario, failure.plan)) continue
+  const failures = saved.flatMap((selected) => {
+    const { failure, isCertain } = selected
+    if (!failure.failsAssertion || contradictsFixedParameters(scenario, failure.plan)) return []
     const relation = owner!.classify(failure)
-    if (relation === 'other') continue
+    if (relation === 'other') return []
     const isNamed = relation === 'own' && failure.assertion !== undefined
-    if (!isCertain && !(isNamed ? fitsScenario : hasSameRun)(scenario, failure)) continue
-    const isSame = ({ cause }: { cause: unknown }) =>
-      summarizeMessage(getErrorMessage(cause)).messageDigest === failure.messageDigest
-    const { failed, region, doubt } = replayWhereFound(
-      failure,
-      () => ({ failed: findFailure(context, failure.plan) }),
-      (it) =>
-        it.failed === null ? 'no failure' : isSame(it.failed) ? 'same failure' : 'other failure',
-    )
-    if (doubt !== undefined) notes.push(describeRegionDoubt(path, doubt))
-    if (failed === null) continue
-    if (relation === 'unknown' || (relation === 'heir' && !isSame(failed))) {
+    if (!isCertain && !(isNamed ? fitsScenario : hasSameRun)(scenario, failure)) return []
+    return { ...selected, relation, role: 'own' as const }
+  })
+  const causes = new Map<Run, unknown>()
+  const executeTest = (plan: Plan) => runAssertion(context, plan, causes)
+  const notes: Diagnostic[] = []
+  for (const replayed of replaySavedFailures(scenario, failures, { executeTest })) {
+    if ('error' in replayed) throw replayed.error
+    if (replayed.status !== 'replayed') continue
+    const { selected, result, note, region } = replayed
+    const { path, failure, relation } = selected
+    notes.push(...replayed.diagnostics)
+    if (!causes.has(result.run)) continue
+    const cause = causes.get(result.run)
+    const isSame = summarizeMessage(getErrorMessage(cause)).messageDigest === failure.messageDigest
+    if (relation === 'unknown' || (relation === 'heir' && !isSame)) {
       notes.push(describeOrphan(path, failure, owner!))
       continue
     }
     const found = [
       `It is a failure that was saved before, as ${path}.`,
-      ...(region ? [describeRegion(region)] : []),
+      ...(note === null ? [] : [note]),
       ...describeOutdatedOperations(options.plan, failure.plan, path),
     ].join(' ')
-    const details = { ...failed, found, replayed: { path, isNew: false } }
+    const details = { cause, found, replayed: { path, isNew: false } }
     throw withRegion(region, () =>
       createAssertionError(context, new FailurePublisher(scenario), failure, details),
     )
   }
   if (notes.length > 0) reportDiagnostics(scenario, notes)
+}
+
+/** Returns a run that is judged by the assertion alone, and adds what that throws to `causes`. */
+function runAssertion(context: CheckContext, plan: Plan, causes: Map<Run, unknown>): Run {
+  const run = simulate(context.scenario, { plan })
+  const failed = findFailure(context, plan)
+  if (failed === null) return { ...run, verdict: 'passed', violations: [] }
+  const message = getErrorMessage(failed.cause)
+  const violation = {
+    property: noCrash.name,
+    node: null,
+    at: run.endedAt,
+    event: run.events,
+    message,
+  }
+  const failing: Run = { ...run, verdict: 'violated', violations: [violation] }
+  causes.set(failing, failed.cause)
+  return failing
 }
 
 function describeOrphan(path: string, failure: FailureRecord, owner: AssertionOwner): Diagnostic {

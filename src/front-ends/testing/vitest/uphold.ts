@@ -1,18 +1,11 @@
 import type { MatcherState } from 'vitest'
-import { RegressionSearch } from '../../../failures/regression/regression-search.ts'
 import { hasProperty } from '../../../failures/replay/adapt-failure.ts'
 import { isShrunkPlan } from '../../../failures/replay/failure-record.ts'
-import { restrictToFailure } from '../../../failures/replay/replay.ts'
 import { readFailure } from '../../../platform/corpus/corpus.ts'
-import {
-  describeNameAsSeed,
-  describePassingReplay,
-  type NamedFailure,
-} from '../../../platform/corpus/named-replay.ts'
+import { describeNameAsSeed, type NamedFailure } from '../../../platform/corpus/named-replay.ts'
 import { withRegion } from '../../../platform/corpus/region/region.ts'
-import { describeRegionDoubt } from '../../../platform/corpus/region/test-replay.ts'
 import { assertionNote } from '../../../platform/corpus/replay-saved.ts'
-import { describeSkippedFault } from '../../../platform/corpus/skipped-fault.ts'
+import { createReplayError, replaySavedFailures } from '../../../platform/corpus/replay-selected.ts'
 import { parseToken } from '../../../platform/corpus/token.ts'
 import { expandToken } from '../../../platform/corpus/token-original.ts'
 import { CredentialFilter } from '../../../platform/credentials/credential-filter.ts'
@@ -23,7 +16,7 @@ import { listSeeds } from '../../../search/campaign/campaign.ts'
 import { formatSeedCount } from '../../../search/campaign/reason-text.ts'
 import { namesSearch } from '../../../search/runs/run-name.ts'
 import { equal } from '../../../simulator/data/equal.ts'
-import { UsageError } from '../../../simulator/kernel/errors.ts'
+import { assert, UsageError } from '../../../simulator/kernel/errors.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { refuseExtraArgument } from '../../../simulator/options/extra-arguments.ts'
 import type { Property } from '../../../simulator/properties/property.ts'
@@ -47,12 +40,13 @@ import {
   describeFailedScript,
   describeVacuousRun,
   findUnexpectedViolation,
+  getPropertyOutcome,
   resolveProperty,
   scriptRunsMax,
   withOnlyProperty,
 } from '../property-under-test.ts'
 import { reportDiagnostics } from '../report-diagnostics.ts'
-import { formatUndecided, replaySavedFailure } from '../saved-plans.ts'
+import { formatUndecided } from '../saved-plans.ts'
 import { locateScenario } from '../scenario-file.ts'
 import { type ScenarioTest, testScenario } from '../scenario-test.ts'
 import { createFailureAnnouncer } from '../shrinking-progress.ts'
@@ -245,29 +239,23 @@ function checkSaved(
     )
   const checked = named || state.isNot ? withOnlyProperty(scenario, property) : scenario
   // `.not` is about the plan itself.
-  const search = state.isNot ? null : new RegressionSearch(checked)
-  const record = search && saved.path === undefined ? expandToken(scenario, failure) : failure
-  const replayed = replaySavedFailure(checked, record, search)
-  const { finding, run, note, stale, skipped, region, doubt } = replayed
+  const searches = !state.isNot
+  const record = searches && saved.path === undefined ? expandToken(scenario, failure) : failure
+  const selected = { ...saved, failure: record, role: searches ? 'pinned' : 'requested' } as const
+  const replayed = replaySavedFailures(checked, [selected], { searches }).next().value!
+  if ('error' in replayed) throw createReplayError(replayed)
+  assert(replayed.status === 'replayed', 'a named failure is not tentative')
+  const { note, region, diagnostics } = replayed
+  const { run } = replayed.result
+  const finding = getPropertyOutcome(run)
   // Otherwise the report has that run.
   if (finding !== 'violated' || state.isNot)
     withRegion(region, () => runForDebugger(checked, run.plan))
-  if (finding === 'upheld') {
-    const diagnostics = [...listRunDiagnostics(checked, run, checked !== scenario)]
-    // This line stays in the suite after the fix, so a pass that leaves no doubt prints nothing.
-    if (skipped !== undefined) diagnostics.push(describeSkippedFault(saved.path, skipped))
-    else if (doubt !== undefined) diagnostics.push(describeRegionDoubt(saved.path, doubt))
-    else if (stale !== undefined || search === null || region !== undefined) {
-      const recorded = withRegion(region, () =>
-        simulate(restrictToFailure(checked, { ...failure, property: replayed.property }), {
-          plan: run.plan,
-          record: true,
-        }),
-      )
-      diagnostics.push(describePassingReplay(saved, recorded, stale))
-    }
-    reportDiagnostics(scenario, diagnostics)
-  }
+  if (finding === 'upheld')
+    reportDiagnostics(scenario, [
+      ...listRunDiagnostics(checked, run, checked !== scenario),
+      ...diagnostics,
+    ])
   return {
     isMet: finding === (state.isNot ? 'violated' : 'upheld'),
     text: () => {

@@ -5,13 +5,12 @@ import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { identifyFailure } from '../../../simulator/simulation/properties/failure-identity.ts'
 import { isStillFailing } from '../../corpus/checked-failure.ts'
 import { findOtherRegion } from '../../corpus/region/region.ts'
+import { isTentative } from '../../corpus/replay-selected.ts'
 import {
   createInconclusiveOutcome,
   isUnexpectedFailure,
   type SavedOutcome,
-} from '../../corpus/replay-saved.ts'
-import { describeSkippedFault } from '../../corpus/skipped-fault.ts'
-import { describeStaleFailure } from '../../corpus/stale-failure.ts'
+} from '../../corpus/saved-outcome.ts'
 import { formatCommand } from '../../shell-command.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
 import { runWithFreshState } from '../threads/thread-task.ts'
@@ -23,7 +22,7 @@ import type { ScenarioOutcome } from './parallel-campaign.ts'
  * Replays a scenario's saved failures. A tentative one has an outcome only if it fails.
  * @param stall The watchdog timeout in ms.
  */
-export async function replaySavedFailures(
+export async function replayInThreads(
   { file }: LoadedScenario,
   saved: readonly CorpusEntry[],
   stall: number,
@@ -58,21 +57,18 @@ export async function replaySavedFailures(
       )
     }
   }
-  return outcomes.filter((it, index) => !saved[index]!.isTentative || isUnexpectedFailure(it))
+  return outcomes.filter((it, index) => !isTentative(saved[index]!) || isUnexpectedFailure(it))
 }
 
-/** Adds a diagnostic for each of the scenario's saved failures that is stale or skips a fault. */
-export function addStaleFailures(
+/** Adds the diagnostics of the scenario's saved failures. */
+export function addReplayNotes(
   outcome: ScenarioOutcome,
   replayed: readonly SavedOutcome[],
 ): ScenarioOutcome {
   const { file, batch } = outcome
   const found = replayed
     .filter(({ scenario }) => scenario === file.name)
-    .flatMap(({ path, stale, skipped }) => {
-      if (skipped) return describeSkippedFault(path, skipped)
-      return stale ? describeStaleFailure(path, stale) : []
-    })
+    .flatMap(({ diagnostics = [] }) => diagnostics)
   if (found.length === 0) return outcome
   return { ...outcome, batch: { ...batch, diagnostics: [...(batch.diagnostics ?? []), ...found] } }
 }

@@ -1,4 +1,3 @@
-import { RegressionSearch } from '../../../failures/regression/regression-search.ts'
 import { adaptNodes } from '../../../failures/replay/adapt-failure.ts'
 import type { FailureRecord } from '../../../failures/replay/failure-record.ts'
 import { acceptsPlan } from '../../../failures/replay/original-plan.ts'
@@ -6,20 +5,13 @@ import type { Scenario } from '../../../simulator/simulation/scenario/scenario.t
 import { simulate } from '../../../simulator/simulation/simulate.ts'
 import type { SavedFailure } from '../../corpus/corpus.ts'
 import { formatPath } from '../../corpus/project.ts'
-import {
-  createInconclusiveOutcome,
-  replaySaved,
-  type SavedOutcome,
-  toSavedOutcome,
-} from '../../corpus/replay-saved.ts'
-import { checkTentatively } from '../../corpus/tentative-replay.ts'
+import type { FailureToReplay } from '../../corpus/replay-notes.ts'
+import { isTentative, replaySavedFailures } from '../../corpus/replay-selected.ts'
+import { type SavedOutcome, summarizeReplay } from '../../corpus/saved-outcome.ts'
 import { commandFilter } from '../../credentials/credential-filter.ts'
 import { defineScenarioWorker, type ScenarioTask, type ThreadTask } from '../threads/worker-task.ts'
 
-export interface CorpusEntry extends SavedFailure {
-  /** Set if it names another scenario. Unless it fails in this one, its outcome is `unfit`. */
-  readonly isTentative?: true
-}
+export type CorpusEntry = SavedFailure & FailureToReplay
 
 export interface CorpusTask extends ScenarioTask {
   readonly saved: readonly CorpusEntry[]
@@ -35,27 +27,20 @@ function replayEach(
   scenario: Scenario,
   { file, saved, checksAllProperties, port }: CorpusTask & ThreadTask,
 ): SavedOutcome[] {
-  const search = new RegressionSearch(scenario, { failureCount: saved.length })
-  const replayTentatively = (entry: SavedFailure): SavedOutcome => {
-    const checked = checkTentatively(scenario, entry.failure, search)
-    if (checked === null)
-      return createInconclusiveOutcome(entry, 'unfit', { message: 'It names another scenario.' })
-    const scenarioFile = formatPath(file.path)
-    return { ...toSavedOutcome(scenario, entry, checked), scenario: file.name, scenarioFile }
-  }
-  const replayOwn = (entry: SavedFailure): SavedOutcome => {
-    const outcome = replaySaved(scenario, entry, {}, search)
+  const replays = replaySavedFailures(scenario, saved)
+  const replayNext = (entry: CorpusEntry): SavedOutcome => {
+    const outcome = summarizeReplay(scenario, replays.next().value!)
+    if (isTentative(entry))
+      return { ...outcome, scenario: file.name, scenarioFile: formatPath(file.path) }
     if (!checksAllProperties || outcome.outcome !== 'passes') return outcome
     const otherViolation = findAnyViolation(scenario, entry.failure)
     return otherViolation === undefined ? outcome : { ...outcome, otherViolation }
   }
-  const outcomes: SavedOutcome[] = []
-  for (const entry of saved) {
-    const replay = entry.isTentative ? replayTentatively : replayOwn
-    outcomes.push(commandFilter.collect(() => replay(entry)))
-    port.postMessage(outcomes.at(-1))
-  }
-  return outcomes
+  return saved.map((entry) => {
+    const outcome = commandFilter.collect(() => replayNext(entry))
+    port.postMessage(outcome)
+    return outcome
+  })
 }
 
 /** Returns a property that either plan of a failure violates. */

@@ -3,8 +3,8 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { crashes, ms, scenario, withParameters } from '../../../../src/engine.ts'
 import { check, plans } from '../../../../src/front-ends/testing/fast-check.ts'
 import { readCorpus } from '../../../../src/platform/corpus/corpus.ts'
-import { replaySaved } from '../../../../src/platform/corpus/replay-saved.ts'
 import deposits from '../../../failures/shrink/retried-deposits.ts'
+import { replaySaved } from '../../../platform/corpus/replay-one.ts'
 import { createCorpus } from '../temporary-corpus.ts'
 
 const operations = { client: fc.array(fc.integer({ min: 1, max: 1e6 })) }

@@ -2,9 +2,9 @@
 
 import type { Scenario } from 'lightcone'
 import { readCorpus } from '../../../../src/platform/corpus/corpus.ts'
-import { replaySaved } from '../../../../src/platform/corpus/replay-saved.ts'
 import { encodeToken } from '../../../../src/platform/corpus/token.ts'
 import { createCorpus } from '../../../front-ends/testing/temporary-corpus.ts'
+import { replaySaved } from '../../../platform/corpus/replay-one.ts'
 import { buildScenario, type Specification } from '../generator/specification.ts'
 import type { Alarms } from './alarm.ts'
 import { callToUphold } from './campaigns.ts'

@@ -15,7 +15,7 @@ import {
 } from 'lightcone'
 import { expect, test } from 'vitest'
 import { readFailure } from '../../../../src/platform/corpus/corpus.ts'
-import { replaySaved } from '../../../../src/platform/corpus/replay-saved.ts'
+import { replaySaved } from '../../../platform/corpus/replay-one.ts'
 import store from '../../../released/send-trigger/store.mjs'
 
 interface SenderOptions {

@@ -1,4 +1,4 @@
-import { isUnexpectedFailure } from '../../../../platform/corpus/replay-saved.ts'
+import { isUnexpectedFailure } from '../../../../platform/corpus/saved-outcome.ts'
 import { countSeeds } from '../../../../platform/runner/campaign/generations.ts'
 import { LocalWorkers } from '../../../../platform/runner/campaign/local-workers.ts'
 import { runFolders } from '../../../../platform/runner/campaign/scenario-runner.ts'

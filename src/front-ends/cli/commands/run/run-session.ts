@@ -3,7 +3,10 @@ import { describeFaultRate } from '../../../../failures/explain/fault-rate.ts'
 import { describeCause } from '../../../../failures/explain/states-read.ts'
 import { writeFileAtomically } from '../../../../platform/corpus/atomic-write.ts'
 import { readCorpus, type UnreadableFile } from '../../../../platform/corpus/corpus.ts'
-import { isUnexpectedFailure, type SavedOutcome } from '../../../../platform/corpus/replay-saved.ts'
+import {
+  isUnexpectedFailure,
+  type SavedOutcome,
+} from '../../../../platform/corpus/saved-outcome.ts'
 import { commandFilter } from '../../../../platform/credentials/credential-filter.ts'
 import { formatFailureLine } from '../../../../platform/runner/campaign/failure-line.ts'
 import { checkReproducible } from '../../../../platform/runner/campaign/failure-recheck.ts'
@@ -15,8 +18,8 @@ import type {
 } from '../../../../platform/runner/campaign/parallel-campaign.ts'
 import { formatRunOutput } from '../../../../platform/runner/campaign/quiet-runs.ts'
 import {
-  addStaleFailures,
-  replaySavedFailures,
+  addReplayNotes,
+  replayInThreads,
   saveIfNew,
 } from '../../../../platform/runner/campaign/saved-failures.ts'
 import { describeSlowProperty } from '../../../../platform/runner/campaign/slow-property.ts'
@@ -140,8 +143,9 @@ export class RunSession {
       this.progress.line.show(
         () => `${pluralize(saved.length, 'saved failure')} first: ${loaded.file.name}`,
       )
-      const savedOutcomes = await replaySavedFailures(loaded, saved, stall)
-      for (const outcome of savedOutcomes) this.printJsonLine({ type: 'saved', ...outcome })
+      const savedOutcomes = await replayInThreads(loaded, saved, stall)
+      for (const { diagnostics: _, ...outcome } of savedOutcomes)
+        this.printJsonLine({ type: 'saved', ...outcome })
       replayed.push(...savedOutcomes)
       for (const { scenario, path, property, savedProperty } of savedOutcomes.filter(
         isUnexpectedFailure,
@@ -276,7 +280,7 @@ export class RunSession {
       // After an interruption, a scenario may have finished its seeds but not the guided
       // runs that follow them.
       const received = signal.aborted ? { ...receivedOutcome, complete: false } : receivedOutcome
-      const outcome = decideOutcome(addStaleFailures(received, replayed), policy)
+      const outcome = decideOutcome(addReplayNotes(received, replayed), policy)
       outcomes.push(outcome)
       if (outcome.slowProperty)
         this.warn(describeSlowProperty(outcome.file.name, outcome.slowProperty))

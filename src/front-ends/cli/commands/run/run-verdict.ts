@@ -3,7 +3,7 @@ import {
   hasExpectedOutcome,
   isInconclusive,
   type SavedOutcome,
-} from '../../../../platform/corpus/replay-saved.ts'
+} from '../../../../platform/corpus/saved-outcome.ts'
 import type { ScenarioOutcome } from '../../../../platform/runner/campaign/parallel-campaign.ts'
 import {
   combineVerdicts,

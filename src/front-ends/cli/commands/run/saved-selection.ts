@@ -45,8 +45,11 @@ export async function selectSavedFailures(
   const isBuiltIn = findUserFile(name) === undefined && hasScenarioFile(name)
   const tentative = (isBuiltIn ? [] : orphans)
     .filter((entry) => !isOwn(entry) && hasFittingPlan(scenario, entry.failure))
-    .map((entry) => ({ ...entry, isTentative: true as const }))
-  const saved = [...corpus.filter(isOwn), ...tentative]
+    .map((entry) => ({ ...entry, role: 'orphaned' as const }))
+  const saved = [
+    ...corpus.filter(isOwn).map((entry) => ({ ...entry, role: 'own' as const })),
+    ...tentative,
+  ]
   if (parameters === undefined) return saved
   const defaults = (await loadScenario({ name, path })).variable?.parameters
   return saved.filter(({ failure }) => {
