@@ -8,11 +8,7 @@
  */
 import { existsSync, realpathSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
-import {
-  corpusSubfolder,
-  readCorpus,
-  type UnreadableFile,
-} from '../../platform/corpus/corpus.ts'
+import { corpusSubfolder, readCorpus, type UnreadableFile } from '../../platform/corpus/corpus.ts'
 import { formatTestCommand } from '../../platform/corpus/inline-failure.ts'
 import type { NamedFailure } from '../../platform/corpus/named-replay.ts'
 import {
@@ -87,7 +83,7 @@ export function selectSavedFailures(
   }
 
   const corpora = listCorpora(allRoots, corpus)
-  if (call && corpus === undefined && isFolder(call.corpus)) corpora.set(call.corpus, [])
+  if (call && corpus === undefined && isFolder(call.ownCorpus)) corpora.set(call.ownCorpus, [])
   for (const [folder, roots] of corpora) {
     const ownName = roots.includes(realpathSync(projectFolder())) ? location.name : null
     const classify = (name: string) => {
@@ -101,11 +97,15 @@ export function selectSavedFailures(
     for (const entry of contents.saved) {
       const { path, isCertain, isSelected } = classify(entry.failure.scenario)
       const isOfTest = formatTestCommand(entry.failure, '') !== null
-      // That of an inline test.
-      if (isOfTest && entry.failure.testCall === undefined) continue
+      if (isOfTest && !isCertain && !call?.mayInherit(entry.failure)) continue
       const isOrphaned = path === undefined && !isOfTest
       if (isSelected)
-        saved.push({ ...entry, isCertain, isOrphaned, declared: loaded.get(path ?? '') ?? declared })
+        saved.push({
+          ...entry,
+          isCertain,
+          isOrphaned,
+          declared: loaded.get(path ?? '') ?? declared,
+        })
     }
     // An unreadable file can be attributed only by its folder, and may not be a saved failure at
     // all.

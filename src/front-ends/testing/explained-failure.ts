@@ -85,7 +85,11 @@ export function explainFailure(
     record,
     text(palette = plainPalette) {
       const sections = listSections(explanation, full).toSpliced(1, 0, found ?? '')
-      const { paragraphs, ...publication } = publisher.publish(record, { scenario, explanation }, sections)
+      const { paragraphs, ...publication } = publisher.publish(
+        record,
+        { scenario, explanation },
+        sections,
+      )
       const offersSaving = call.offersSaving && !failing.isSaved
       const report = [
         ...paragraphs,

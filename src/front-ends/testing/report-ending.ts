@@ -3,10 +3,7 @@
 
 import type { FailureRecord } from '../../failures/replay/failure-record.ts'
 import { replayVariable } from '../../platform/corpus/inline-failure.ts'
-import {
-  formatWithVariables,
-  getRunnerVariables,
-} from '../../platform/corpus/test-command.ts'
+import { formatWithVariables, getRunnerVariables } from '../../platform/corpus/test-command.ts'
 import { encodeSearchToken, type SearchOptions } from '../../platform/corpus/token.ts'
 import { encodeTokenWithOriginal } from '../../platform/corpus/token-original.ts'
 import type { LocatedSteps } from '../../platform/runner/debugger/step-methods.ts'
@@ -52,7 +49,11 @@ export function formatEnding(record: FailureRecord, ending: Ending): string {
 
 function createToken(record: FailureRecord, { scenario, call, search = {} }: Ending): string {
   // A replay that shrank the plan again would renumber its steps.
-  const failure = { ...record, ...call.identity, ...(!record.original && { isShrunk: true as const }) }
+  const failure = {
+    ...record,
+    ...call.identity,
+    ...(!record.original && { isShrunk: true as const }),
+  }
   const token = encodeTokenWithOriginal(scenario, failure, tokenLengthMax)
   return token.length <= tokenLengthMax ? token : encodeSearchToken({ failure, search })
 }

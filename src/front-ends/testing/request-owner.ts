@@ -11,7 +11,10 @@ import { ProjectFiles } from './project-files.ts'
  * For a test file with the name that the failure has. Returns `possible` if another file fits as well,
  * as for a token up to 0.10.0, which has no path.
  */
-export function classifyOwner(named: ReplayRequest, testFile: string): 'own' | 'possible' | 'other' {
+export function classifyOwner(
+  named: ReplayRequest,
+  testFile: string,
+): 'own' | 'possible' | 'other' {
   const owner = locateOwnerFile(named)
   if (owner !== undefined) return realpathSync(owner) === realpathSync(testFile) ? 'own' : 'other'
   // The file has moved, or the tests were started in another folder.

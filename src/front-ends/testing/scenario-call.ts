@@ -1,12 +1,13 @@
 // A call that tests a scenario. If a file exports the scenario, its failures belong to that file, and
 // go to the project's corpus. Otherwise they belong to the call, like those of an inline test.
 
+import { resolve } from 'node:path'
 import type { FailureRecord } from '../../failures/replay/failure-record.ts'
 import { corpusSubfolder } from '../../platform/corpus/corpus.ts'
 import { createFailureSource } from '../../platform/corpus/host.ts'
 import { listOwnerNames, type ReplayRequest } from '../../platform/corpus/inline-failure.ts'
 import type { NamedFailure } from '../../platform/corpus/named-replay.ts'
-import { defaultCorpusFolder } from '../../platform/corpus/project.ts'
+import { defaultCorpusFolder, isFile, projectFolder } from '../../platform/corpus/project.ts'
 import type { SearchOptions } from '../../platform/corpus/token.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Property } from '../../simulator/properties/property.ts'
@@ -75,8 +76,16 @@ export class ScenarioCall extends TestCall {
     const ownFolder = folder && corpusSubfolder(folder, this.fileName ?? this.name)
     this.search = this.takeSearch()
     this.request = this.takeFailure(this.scenario, ownFolder)
-    const call = { name: this.name, corpus: this.ownCorpus, request: this.request }
-    this.location = { ...location, call }
+    this.location = { ...location, call: this }
+  }
+
+  /** Whether this call may have saved the failure of another, before something was renamed. */
+  mayInherit({ testCall, testPath, test }: FailureRecord): boolean {
+    // That of an inline test has no `testCall`.
+    if (testCall === undefined || testPath === undefined) return false
+    if (testPath !== this.testPath) return !isFile(resolve(projectFolder(), testPath))
+    const isDeclared = this.test.titles.some((title) => ` > ${title}`.endsWith(` > ${test}`))
+    return test === this.test.name || !isDeclared
   }
 
   override get identity(): Partial<FailureRecord> {
@@ -98,7 +107,8 @@ export class ScenarioCall extends TestCall {
       [...this.scenario.holds, noCrash].some(({ name }) => name === property) &&
       !contradictsFixedParameters(this.scenario, plan)
     if (failsAssertion && this.kind !== 'check') return 'other'
-    if (isNamed && (isUnderTest || this.kind !== 'run')) return super.identifyOwner(request, request)
+    if (isNamed && (isUnderTest || this.kind !== 'run'))
+      return super.identifyOwner(request, request)
     // The tokens of the command line, and the files of the corpus, name only their scenario.
     return !isNamed && isUnderTest && scenario === this.fileName ? 'own' : 'other'
   }

@@ -130,8 +130,7 @@ export function testSavedFailures(
   return {
     verdict: 'violated',
     violated: run.violations.map((violation) => violation.property),
-    text: (palette) =>
-      withRegion(failing.region, () => explain().text(palette)),
+    text: (palette) => withRegion(failing.region, () => explain().text(palette)),
   }
 }
 

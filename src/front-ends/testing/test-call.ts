@@ -63,7 +63,7 @@ export class TestCall {
   /** Whether no other test can own that failure, so that a token may become a file of this one. */
   ownsRequest = false
   protected readonly sameTitle: FailureRecord['sameTitle']
-  private readonly testPath: string
+  protected readonly testPath: string
   private replayed: FailureRecord | undefined
 
   constructor(testFile: string | undefined, title: string, sameTitle?: FailureRecord['sameTitle']) {

@@ -31,7 +31,9 @@ export function parseTestFileName(name: string): string | null {
 /** Lists the test in whose folder a failure is, and the one that found it. */
 export function listOwnerNames({ path, failure }: ReplayRequest): string[] {
   const folder = path === undefined ? '' : resolve(path).split(sep).slice(-3, -1).join('/')
-  return [folder, failure.testCall ?? failure.scenario].filter((name) => parseTestFileName(name) !== null)
+  return [folder, failure.testCall ?? failure.scenario].filter(
+    (name) => parseTestFileName(name) !== null,
+  )
 }
 
 /**

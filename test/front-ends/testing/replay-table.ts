@@ -59,18 +59,23 @@ const commonTests: Record<string, string> = {
     if (states.counter.count > 1) throw new Error('planted in <check assert>')
   } })`,
   'inline seeds': inlineTest('inline seeds', 'seeds: 20'),
-  'inline long plan': inlineTest('inline long plan', "seeds: 20, operations: () => ['x'.repeat(2000)]"),
+  'inline long plan': inlineTest(
+    'inline long plan',
+    "seeds: 20, operations: () => ['x'.repeat(2000)]",
+  ),
   conformance: `checkConformance('sync', {
-    server: (node) => {
-      const items = []
-      node.onMessage((item) => (item && items.push(item), [...items]))
+    start(node, { peers }) {
+      const items = new Set()
+      node.onMessage((others) => others.forEach((item) => items.add(item)))
+      setInterval(() => peers.forEach((peer) => node.send(peer, [...items])), 500)
+      return items
     },
-    start: (node) => node,
-    submit(node, item) {
-      return node.call('server', item)
+    submit: (items, item) => void items.add(item),
+    read(items) {
+      if (hasBug) throw new Error('planted in <conformance>')
+      return [...items]
     },
-    read: async (node) => hasBug ? ['planted in <conformance>'] : node.call('server', ''),
-  }, { save: true, seeds: 1, budget: 0, tolerates: [], diagnostics: 'off' })`,
+  }, { save: true, seeds: 1, budget: 0 })`,
 }
 
 const vitestTests: Record<string, string> = {
@@ -147,7 +152,9 @@ export function declareReplayTable(runner: Runner, getPackages: () => string): v
   const findCommand = (name: string) =>
     log.match(/(?<=Replay: ).*/g)!.find((line) => line.replace(/lc1_\S+/, '').includes(name))!
   const listSaved = () => globSync('{__failures__,corpus}/**/*.json', { cwd: checkout }).sort()
-  const listFailing = (output: string) => [...new Set(output.match(/(?<=planted in <)[\w ]+(?=>)/g))]
+  const listFailing = (output: string) => [
+    ...new Set(output.match(/(?<=planted in <)[\w ]+(?=>)/g)),
+  ]
   // Test runners also quote the source around an error.
   const withoutSource = (output: string) => output.replace(/^[ >]*\d+ ?\|.*/gm, '')
   const listSteps = (output: string) => output.match(/\d+\. +[\d.]+ m?s {2}.*/g) ?? []
@@ -195,7 +202,9 @@ export function declareReplayTable(runner: Runner, getPackages: () => string): v
   it('a command fails if its test has been renamed', () => {
     const source = createFiles(runner, false)[file]!
     // Without `lightcone/inline`, which watches for such commands too.
-    const renamed = source.replace(/.*lightcone\/inline.*/, '').replace("it('check plans", "it('new")
+    const renamed = source
+      .replace(/.*lightcone\/inline.*/, '')
+      .replace("it('check plans", "it('new")
     writeFileSync(join(checkout, file), renamed)
     const { status, output } = run(findCommand('check plans'))
     expect(output).toContain('No test took')

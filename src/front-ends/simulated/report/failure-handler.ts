@@ -131,7 +131,11 @@ export class FailureHandler {
     const { seed } = run.plan
     const isGiven = isSaved || (options.seed ?? options.plan) !== undefined
     // All systematic runs of a test have one label.
-    const search = isGiven ? {} : parseRunName(seed)?.kind === 'systematic' ? searchOptions : { seed }
+    const search = isGiven
+      ? {}
+      : parseRunName(seed)?.kind === 'systematic'
+        ? searchOptions
+        : { seed }
     const createError = beginReport(inline, files, {
       run,
       origin: lost === null ? origin : `${origin} It cannot be saved: ${lost}. ${impureAdvice}`,

@@ -9,16 +9,22 @@ import { basename, dirname, extname, join, resolve } from 'node:path'
 import { readCorpus, type SavedFailure } from '../../../platform/corpus/corpus.ts'
 import { defaultCorpusName, parseTestFileName } from '../../../platform/corpus/inline-failure.ts'
 import { formatPath, getNameWithin, projectFolder } from '../../../platform/corpus/project.ts'
+import type { FailureToReplay } from '../../../platform/corpus/replay-notes.ts'
 import { quoteShellArgument, toOperand } from '../../../platform/shell-command.ts'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import type { Diagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import { editDistance } from '../../../simulator/kernel/nearest.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
 import { findCurrentTest } from '../../testing/current-test.ts'
-import { type DeclaredTest, formatCallTitle } from '../jest/jest-state.ts'
+import {
+  findPackage,
+  listFiles,
+  listSubfolders,
+  ProjectFiles,
+} from '../../testing/project-files.ts'
 import { formatFolderName } from '../../testing/test-call.ts'
+import { type DeclaredTest, formatCallTitle } from '../jest/jest-state.ts'
 import type { FailureFiles } from './failure-files.ts'
-import { findPackage, listFiles, listSubfolders, ProjectFiles } from '../../testing/project-files.ts'
 
 /** A test that has not run is taken to call `simulated` at most this often. */
 const callsPerTestMax = 100
@@ -45,7 +51,7 @@ export function findOrphanedFailures(file: FinishedFile): Diagnostic[] {
   const listProject = () => new ProjectFiles(projectFolder())
   return ignoreFileErrors(() =>
     listUnusedFolders(file, listProject).flatMap(({ folder, isFileGone }) => {
-      const { saved } = readCorpus(formatPath(folder))
+      const saved = readInlineFailures(folder)
       const isOrphaned =
         saved.length > 0 && (isFileGone || !mayHaveOwner(file, basename(folder), saved))
       return isOrphaned ? describeOrphans(file, folder, saved, isFileGone) : []
@@ -54,7 +60,7 @@ export function findOrphanedFailures(file: FinishedFile): Diagnostic[] {
 }
 
 /** For a test that is running: the failures that it may have saved under a former name or path. */
-export function listOrphansForTest(call: FailureFiles): SavedFailure[] {
+export function listOrphansForTest(call: FailureFiles): FailureToReplay[] {
   const { testFile: path } = call
   const current = findCurrentTest()
   const listProject = () =>
@@ -67,11 +73,16 @@ export function listOrphansForTest(call: FailureFiles): SavedFailure[] {
     ![title, title.replace(/ \(\d+\)$/, '')].some((it) => current.titles.includes(it))
   return ignoreFileErrors(() =>
     listUnusedFolders({ path, calls: [call] }, listProject).flatMap(({ folder, isFileGone }) =>
-      readCorpus(formatPath(folder)).saved.filter(
-        ({ failure }) => isFileGone || isTitleGone(folder, failure.testTitle),
-      ),
+      readInlineFailures(folder)
+        .filter(({ failure }) => isFileGone || isTitleGone(folder, failure.testTitle))
+        .map((saved) => ({ ...saved, role: 'orphaned' as const })),
     ),
   )
+}
+
+/** The tests of scenarios find their own failures. */
+function readInlineFailures(folder: string): SavedFailure[] {
+  return readCorpus(formatPath(folder)).saved.filter(({ failure }) => !failure.testCall)
 }
 
 function ignoreFileErrors<Item>(list: () => Item[]): Item[] {

@@ -125,7 +125,10 @@ interface VitestExports {
     useRealTimers(): unknown
     setConfig(config: { readonly testTimeout: number }): void
   }
-  readonly TestRunner: { readonly prototype: object }
+  readonly TestRunner: {
+    readonly prototype: object
+    readonly getSuiteHooks: (suite: Task) => { readonly afterAll: (() => void)[] }
+  }
   readonly chai?: { readonly AssertionError: unknown }
 }
 

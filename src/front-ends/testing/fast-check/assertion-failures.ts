@@ -10,11 +10,7 @@ import { summarizeMessage } from '../../../failures/replay/message-summary.ts'
 import { fitsScenario } from '../../../failures/replay/original-plan.ts'
 import { restrictToProperty } from '../../../failures/trials/trial-runner.ts'
 import { withRegion } from '../../../platform/corpus/region/region.ts'
-import {
-  describeRegion,
-  describeRegionDoubt,
-  replayWhereFound,
-} from '../../../platform/corpus/region/test-replay.ts'
+import { replaySavedFailures } from '../../../platform/corpus/replay-selected.ts'
 import { locateSteps } from '../../../platform/runner/debugger/step-methods.ts'
 import { createSourceLocator } from '../../../platform/runner/loader/function-locations.ts'
 import { escapeForTerminal } from '../../../simulator/data/format.ts'
@@ -25,11 +21,13 @@ import type { Plan } from '../../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
 import { contradictsFixedParameters } from '../../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../../simulator/simulation/simulate.ts'
+import type { Run } from '../../../simulator/simulation/simulation.ts'
 import { addHiddenValuesNote } from '../../../simulator/trace/credentials.ts'
 import { selectSavedFailures } from '../corpus-selection.ts'
 import { FailurePublisher } from '../failure-publisher.ts'
 import { reportDiagnostics } from '../report-diagnostics.ts'
 import { formatEnding } from '../report-ending.ts'
+import { formatSavedOrigin } from '../saved-plans.ts'
 import { getTokenCorpus } from '../scenario-test.ts'
 import { readRequestedStep } from '../step-debugging.ts'
 import type { AssertionOwner } from './assertion-owner.ts'
@@ -67,40 +65,66 @@ export function explainAssertionFailure(
 
 /** @throws Error if a plan that was saved for this `assert` function still fails it. */
 export function replayAssertionFailures(context: CheckContext): void {
-  const { scenario, location, options, owner } = context
-  const { saved } = selectSavedFailures(scenario, location, options.corpus)
-  const notes: Diagnostic[] = []
-  for (const { path, failure, isCertain } of saved) {
-    if (!failure.failsAssertion || contradictsFixedParameters(scenario, failure.plan)) continue
-    const relation = owner!.classify(failure)
-    if (relation === 'other') continue
+  const { scenario, call, options, owner } = context
+  const { saved } = selectSavedFailures(scenario, call.location, options.corpus)
+  const failures = saved.flatMap((selected) => {
+    const { failure, isCertain, isRequested } = selected
+    if (!failure.failsAssertion || contradictsFixedParameters(scenario, failure.plan)) return []
+    const isOwn = isRequested || failure.testCall === call.name
+    const relation = isOwn ? 'own' : owner!.classify(failure)
+    if (relation === 'other') return []
     const isNamed = relation === 'own' && failure.assertion !== undefined
-    if (!isCertain && !(isNamed ? fitsScenario : hasSameRun)(scenario, failure)) continue
-    const isSame = ({ cause }: { cause: unknown }) =>
-      summarizeMessage(getErrorMessage(cause)).messageDigest === failure.messageDigest
-    const { failed, region, doubt } = replayWhereFound(
-      failure,
-      () => ({ failed: findFailure(context, failure.plan) }),
-      (it) =>
-        it.failed === null ? 'no failure' : isSame(it.failed) ? 'same failure' : 'other failure',
-    )
-    if (doubt !== undefined) notes.push(describeRegionDoubt(path, doubt))
-    if (failed === null) continue
-    if (relation === 'unknown' || (relation === 'heir' && !isSame(failed))) {
-      notes.push(describeOrphan(path, failure, owner!))
+    if (!isCertain && !(isNamed ? fitsScenario : hasSameRun)(scenario, failure)) return []
+    return { ...selected, relation, role: isRequested ? 'requested' : 'own' } as const
+  })
+  const causes = new Map<Run, unknown>()
+  const executeTest = (plan: Plan) => runAssertion(context, plan, causes)
+  const notes: Diagnostic[] = []
+  for (const replayed of replaySavedFailures(scenario, failures, { executeTest })) {
+    if ('error' in replayed) throw replayed.error
+    if (replayed.status !== 'replayed') continue
+    const { selected, result, note, region } = replayed
+    const { path, failure, relation } = selected
+    notes.push(...replayed.diagnostics)
+    if (!causes.has(result.run)) continue
+    const cause = causes.get(result.run)
+    const isSame = summarizeMessage(getErrorMessage(cause)).messageDigest === failure.messageDigest
+    if (relation === 'unknown' || (relation === 'heir' && !isSame)) {
+      notes.push(describeOrphan(path!, failure, owner!))
       continue
     }
     const found = [
-      `It is a failure that was saved before, as ${path}.`,
-      ...(region ? [describeRegion(region)] : []),
-      ...describeOutdatedOperations(options.plan, failure.plan, path),
+      formatSavedOrigin(path),
+      ...(note === null ? [] : [note]),
+      ...(path === undefined ? [] : describeOutdatedOperations(options.plan, failure.plan, path)),
     ].join(' ')
-    const details = { ...failed, found, replayed: { path, isNew: false } }
-    throw withRegion(region, () =>
-      createAssertionError(context, new FailurePublisher(scenario), failure, details),
-    )
+    const { plan } = result.run
+    throw withRegion(region, () => {
+      const folder = getTokenCorpus(call)
+      const publisher = announceAssertionFailure(context, plan, { cause, found, folder })
+      const record = createFailureRecord(context, plan, cause)
+      return createAssertionError(context, publisher, record, { cause, found, isSaved: !!path })
+    })
   }
   if (notes.length > 0) reportDiagnostics(scenario, notes)
+}
+
+/** Returns a run that is judged by the assertion alone, and adds what that throws to `causes`. */
+function runAssertion(context: CheckContext, plan: Plan, causes: Map<Run, unknown>): Run {
+  const run = simulate(context.scenario, { plan })
+  const failed = findFailure(context, plan)
+  if (failed === null) return { ...run, verdict: 'passed', violations: [] }
+  const message = getErrorMessage(failed.cause)
+  const violation = {
+    property: noCrash.name,
+    node: null,
+    at: run.endedAt,
+    event: run.events,
+    message,
+  }
+  const failing: Run = { ...run, verdict: 'violated', violations: [violation] }
+  causes.set(failing, failed.cause)
+  return failing
 }
 
 function describeOrphan(path: string, failure: FailureRecord, owner: AssertionOwner): Diagnostic {

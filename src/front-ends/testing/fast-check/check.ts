@@ -22,9 +22,9 @@ import { isScenario, type Scenario } from '../../../simulator/simulation/scenari
 import { simulate } from '../../../simulator/simulation/simulate.ts'
 import type { Run } from '../../../simulator/simulation/simulation.ts'
 import { addHiddenValuesNote } from '../../../simulator/trace/credentials.ts'
+import { describeRunningTest } from '../current-test.ts'
 import { announcePlan, explainFailure, type FailingPlan } from '../explained-failure.ts'
 import type { FailurePublisher } from '../failure-publisher.ts'
-import { describeRunningTest } from '../current-test.ts'
 import { HistorySamples } from '../history-samples.ts'
 import { plainPalette } from '../palette.ts'
 import { withOutputOfOneRun } from '../passing-output.ts'
@@ -106,7 +106,8 @@ function checkPlans(
     `check() cannot decide the distribution '${property?.name}' run by run; write expect(scenario).toUphold('${property?.name}').`,
   )
   const call =
-    earlier?.call ?? new ScenarioCall(scenario, options, { kind: 'check', testFile: test, property })
+    earlier?.call ??
+    new ScenarioCall(scenario, options, { kind: 'check', testFile: test, property })
   const checked = call.scenario
   const seed = Number(
     call.search.seed ?? options.seed ?? fc.readConfigureGlobal().seed ?? randomInt(2 ** 31),
@@ -136,7 +137,10 @@ function checkPlans(
   }
   context.campaign.countDepartures()
   replayCorpus(context, varied)
-  if (call.request) return noteUnusedStep(scenario.title)
+  if (call.request) {
+    noteUnusedStep(scenario.title)
+    return
+  }
   const request: CampaignRequest = {
     // A path repeats a failing plan, so nothing comes before it.
     offered: searchStages.filter(

@@ -16,15 +16,18 @@ import { simulate } from '../../../simulator/simulation/simulate.ts'
 import { findScenario } from '../../../simulator/simulation/simulation.ts'
 import { explanationChecks } from '../failure-options.ts'
 import { generatedPlans } from '../history-samples.ts'
-import {
-  findUnexpectedViolation,
-  withOnlyProperty,
-} from '../property-under-test.ts'
+import { findUnexpectedViolation, withOnlyProperty } from '../property-under-test.ts'
 import { reportDiagnostics } from '../report-diagnostics.ts'
 import { checkEmptyHistory } from './empty-histories.ts'
 import { type MatcherResult, toMatcherResult } from './expectation.ts'
 import { isInlineTest, isRun } from './received.ts'
-import { checkRequestedRun, createRunCall, type ExplainedOptions, explainInTest, toUphold } from './uphold.ts'
+import {
+  checkRequestedRun,
+  createRunCall,
+  type ExplainedOptions,
+  explainInTest,
+  toUphold,
+} from './uphold.ts'
 
 /** The options of `toBeLinearizable`. */
 export interface LinearizableMatcherOptions extends ExplainedOptions {
