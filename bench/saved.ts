@@ -92,7 +92,8 @@ function runNode(args: readonly string[], env: Record<string, string>): string {
 }
 
 function keepFromReport(report: string, corpus: string): void {
-  const [kept] = /lc1_[\w-]+/.exec(report) ?? /(?<=replay |Saved as )\S+\.json/.exec(report) ?? []
+  const [kept] =
+    /lc1_[\w-]+/.exec(report) ?? /(?<=replay |Saved as |commit )\S+\.json/.exec(report) ?? []
   if (kept !== undefined) writeFileSync(join(corpus, 'kept.txt'), kept)
 }
 

@@ -80,7 +80,7 @@ describe('under CI', { tags: 'slow' }, () => {
 
   it('no test writes a page, and each says how to get it', () => {
     expect(listPages(project)).toEqual([])
-    expect(errors).not.toContain('Trace viewer:')
+    expect(errors).not.toContain('Viewer: file:')
     expect(errors.match(/LIGHTCONE_WRITE_PAGES=1/g)).toHaveLength(4)
   })
 
@@ -100,7 +100,7 @@ it.for([{ LIGHTCONE_WRITE_PAGES: '1' }, { CI: 'false' }, { CI: '0' }])(
     const project = createProject()
     onTestFinished(() => project.remove())
     const { errors } = project.runTests({ ...underCi, ...env }).files.one
-    expect(errors.match(/Trace viewer: file:/g)).toHaveLength(4)
+    expect(errors.match(/Viewer: file:/g)).toHaveLength(4)
     expect(listPages(project)).not.toEqual([])
   },
 )

@@ -17,6 +17,7 @@ import { seconds } from '../../simulator/kernel/time.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { refuseExtraArgument } from '../../simulator/options/extra-arguments.ts'
 import { isScenario, type Parameters } from '../../simulator/simulation/scenario/scenario.ts'
+import { findCurrentTest, numberCall } from '../testing/current-test.ts'
 import { watchForStalls } from '../testing/stall-notice.ts'
 import { AssertionCoverage } from './checks/assertion-coverage.ts'
 import { requireAwaited } from './checks/unawaited-call.ts'
@@ -24,7 +25,6 @@ import { muteIfReplaying } from './debugged-test.ts'
 import { enterOuterProperty } from './generated/outer-property.ts'
 import { InlineCampaign, type SimulatedResult } from './inline-campaign.ts'
 import { type InlineParts, InlineScenario, type SuiteHooks } from './inline-scenario.ts'
-import { jestFile } from './jest/jest-state.ts'
 import { findJobChannel } from './jobs/job-messages.ts'
 import { serveRuns } from './jobs/job-server.ts'
 import { readJobSettings } from './jobs/job-settings.ts'
@@ -33,7 +33,6 @@ import { registerCall } from './saved/test-file-end.ts'
 import { listRunningTests } from './scheduling/test-runners.ts'
 import { type PausingSequence, runInSlices } from './scheduling/time-slices.ts'
 import { checkSimulatedOptions, type SimulatedOptions } from './simulated-options.ts'
-import { nameCurrentCall } from './vitest/vitest-state.ts'
 
 /**
  * Runs an async test body under simulation, once for each seed. Inside it, timers, clocks and
@@ -89,7 +88,8 @@ export function simulateVariants(
     options
   const { for: _, shard, jobs, keepGoing, addons, ...ofTest } = rest
   const { swarm, operations, messageType, faults = [], until = seconds(60), ...parts } = ofTest
-  const call = jestFile?.nameCurrentCall() ?? nameCurrentCall()
+  const test = findCurrentTest()
+  const call = test?.task ? { ...test, title: numberCall(test.title!, test.task) } : null
   const files = new FailureFiles(call?.file ?? findCallerFile(), options, call)
   is.ensure(
     files.hasTitle || (save !== true && typeof corpus !== 'string'),

@@ -1,8 +1,10 @@
-// Which test is running. No test runner is imported.
+// Which test is running, and the names of its calls. No test runner is imported.
 
 import { executionAsyncResource } from 'node:async_hooks'
+import type { FailureRecord } from '../../failures/replay/failure-record.ts'
 import { libraryRequire } from '../../platform/compiler/files.ts'
 import type { TestSelection } from '../../platform/corpus/test-command.ts'
+import { getOrCreate, increment } from '../../simulator/data/collections.ts'
 
 export interface CurrentTest extends TestSelection {
   /** Its name after those of its suites. Like `name`, it is unknown among concurrent tests. */
@@ -13,6 +15,9 @@ export interface CurrentTest extends TestSelection {
   readonly fileRun: object
   /** Differs when the runner retries or repeats the test. */
   readonly attempt?: string
+  /** Under vitest and Jest, the runner's own object for the test. */
+  readonly task?: object | undefined
+  readonly sameTitle?: FailureRecord['sameTitle']
 }
 
 interface VitestTask {
@@ -37,6 +42,9 @@ export let mochaRunnable: MochaRunnable | undefined
 
 let findTest = findVitestTest
 
+/** By a test, or by the run of a test file. */
+export const callCounts: WeakMap<object, Map<string, number>> = new WeakMap()
+
 /** Returns `undefined` outside vitest and Jest, which alone reveal all tests of a file. */
 export function findCurrentTest(): CurrentTest | undefined {
   return findTest()
@@ -45,6 +53,30 @@ export function findCurrentTest(): CurrentTest | undefined {
 /** Under any test runner, or in a plain script. */
 export function describeRunningTest(): CurrentTest {
   return findTest() ?? findMochaTest() ?? findNodeTest()
+}
+
+/** Counts a call within a test or, by default, within its file. Returns the call's title. */
+export function numberCall(title: string, task?: object): string {
+  const { fileRun, file, attempt } = describeRunningTest()
+  const counts = getOrCreate(callCounts, task ?? fileRun, () => new Map<string, number>())
+  return formatCallTitle(title, increment(counts, task ? attempt! : `${file} ${attempt} ${title}`))
+}
+
+/** Numbers calls from the second on. */
+export function formatCallTitle(title: string, count: number): string {
+  return count > 1 ? `${title} (${count})` : title
+}
+
+/** @param tests Those of the test's file, in the order of their declarations. */
+export function nameTest<Test extends { readonly name: string }>(
+  task: Test | undefined,
+  tests: readonly Test[],
+  getTestTitle: (test: Test) => string,
+): Pick<CurrentTest, 'task' | 'name' | 'title' | 'titles' | 'sameTitle'> {
+  const title = task && getTestTitle(task)
+  const same = tests.filter((other) => getTestTitle(other) === title)
+  const sameTitle = same[1] && { position: same.indexOf(task!) + 1, count: same.length }
+  return { task, name: task?.name, title, titles: tests.map(getTestTitle), sameTitle }
 }
 
 /** For Jest's environment. */
@@ -60,9 +92,7 @@ function findVitestTest(): CurrentTest | undefined {
   return {
     runner: 'vitest',
     file: filepath,
-    name: test?.name,
-    title: test && getTitle(test),
-    titles: current?.file ? listTests(current.file).map(getTitle) : [],
+    ...nameTest(test, current?.file ? listTests<VitestTask>(current.file) : [], getTitle),
     fileRun: current?.file ?? process,
     attempt: identifyAttempt(current ?? {}),
   }
@@ -126,16 +156,12 @@ function findNodeTest(): CurrentTest {
     title,
     titles: [],
     fileRun: process,
-    flags: isChild ? process.execArgv.filter((flag) => loadingFlag.test(flag)) : listOwnFlags(),
+    flags: process.execArgv.filter((flag, index, flags) =>
+      isChild
+        ? loadingFlag.test(flag)
+        : !/^--(?:inspect|test-name)/.test(flag) && flags[index - 1] !== '--test-name-pattern',
+    ),
   }
-}
-
-/** Without the filter and the debugger of an earlier command. */
-function listOwnFlags(): string[] {
-  return process.execArgv.filter(
-    (flag, index, flags) =>
-      !/^--(?:inspect|test-name-pattern)/.test(flag) && flags[index - 1] !== '--test-name-pattern',
-  )
 }
 
 export function getTitle({ name, suite }: VitestTask): string {

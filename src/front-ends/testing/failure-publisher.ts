@@ -2,8 +2,8 @@
 // found, then shrunk, and then published: saved again, written as a page, and returned as text. All of
 // that passes one filter for credentials. A front end chooses the sentences and adds its commands.
 
-import { mkdirSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Explanation } from '../../failures/explain/explain.ts'
 import {
@@ -18,6 +18,7 @@ import type { RunCache } from '../../failures/shrink/run-cache.ts'
 import { attemptTrial, restrictToProperty } from '../../failures/trials/trial-runner.ts'
 import { digest } from '../../platform/compiler/files.ts'
 import { writeFileAtomically } from '../../platform/corpus/atomic-write.ts'
+import { parseTestFileName } from '../../platform/corpus/inline-failure.ts'
 import { getReportFolder } from '../../platform/corpus/project.ts'
 import { findStorageProblem } from '../../platform/corpus/read-back.ts'
 import { UnshrunkFailure } from '../../platform/corpus/unshrunk-failure.ts'
@@ -32,14 +33,15 @@ import { version } from '../../platform/version.ts'
 import { getErrorMessage } from '../../simulator/kernel/errors.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import { usesNodeTest } from './current-test.ts'
 import { listLoadedFiles } from './exported-scenarios.ts'
 import { LoopLimit } from './loop-limit.ts'
 import { announceFailure, createProgressPrinter } from './shrinking-progress.ts'
 
-/** A failure's corpus file, and whether it was newly created. */
-export interface SavedFile {
+interface SavedFile {
   readonly path: string
-  readonly isNew: boolean
+  /** See `writeStub`. */
+  readonly stub: string | undefined
 }
 
 /** The defaults are those of a scenario's test. */
@@ -75,6 +77,18 @@ const omittedPageNote = `No page is written under CI. For one, repeat the failur
 function mayWritePage(): boolean {
   const { CI = '', [pageVariable]: request } = process.env
   return ['', '0', 'false'].includes(CI.toLowerCase()) || request === '1'
+}
+
+/**
+ * `node --test` takes the folder that is named after a test file for a test, and fails unless it can
+ * load it. Returns the path of the module that it then loads.
+ */
+function writeStub(savedPath: string, { scenario, testRunner }: FailureRecord): string | undefined {
+  if (testRunner !== 'node' || !usesNodeTest() || parseTestFileName(scenario) === null)
+    return undefined
+  const path = `${dirname(dirname(savedPath))}/index.js`
+  writeFileSync(path, '// `node --test` takes this folder for a test, and needs a module in it.\n')
+  return path
 }
 
 export class FailurePublisher {
@@ -181,11 +195,9 @@ export class FailurePublisher {
     const problem = this.findStorageProblem(record)
     if (problem !== null) return reportProblem(problem, false)
     try {
-      return {
-        saved: unshrunk?.replace(this.addScheduleAndSteps(record)),
-        problems: [],
-        isStorable: true,
-      }
+      const path = unshrunk?.replace(this.addScheduleAndSteps(record)).path
+      const saved = path === undefined ? undefined : { path, stub: writeStub(path, record) }
+      return { saved, problems: [], isStorable: true }
     } catch (error) {
       return reportProblem(getErrorMessage(error), true)
     }

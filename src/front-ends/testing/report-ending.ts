@@ -34,8 +34,11 @@ export function formatEnding(record: FailureRecord, ending: Ending): string {
     ...getRunnerVariables(call.test.runner),
   }
   const keep = saved
-    ? `commit ${saved.path}${given ? '' : ', which a replay also saves'}`
-    : isStorable && ending.offersSaving && 'add { save: true }, and commit the file'
+    ? `commit ${[saved.path, saved.stub ?? []].flat().join(' and ')}`
+    : problems.length === 0 &&
+      isStorable &&
+      ending.offersSaving &&
+      'add { save: true }, and commit the file'
   return [
     ...problems,
     target && `Replay: ${formatWithVariables(variables, listCommand(call.test))}`,

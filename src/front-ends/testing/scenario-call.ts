@@ -14,10 +14,10 @@ import type { Property } from '../../simulator/properties/property.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { contradictsFixedParameters } from '../../simulator/simulation/scenario/swarm.ts'
-import { describeRunningTest } from './current-test.ts'
+import { describeRunningTest, numberCall } from './current-test.ts'
 import { declaresProperty, withOnlyProperty } from './property-under-test.ts'
 import { locateScenario, type ScenarioLocation } from './scenario-file.ts'
-import { type CallSource, numberCall, TestCall } from './test-call.ts'
+import { type CallSource, TestCall } from './test-call.ts'
 
 interface CallOptions {
   readonly file?: string

@@ -18,20 +18,15 @@ import { formatPath, projectFolder } from '../../platform/corpus/project.ts'
 import { formatRegion } from '../../platform/corpus/region/region.ts'
 import type { SearchOptions } from '../../platform/corpus/token.ts'
 import { expandToken } from '../../platform/corpus/token-original.ts'
-import { getOrCreate, increment } from '../../simulator/data/collections.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { escapeForTerminal } from '../../simulator/data/format.ts'
+import { withoutUndefined } from '../../simulator/options/defaults.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { type CurrentTest, describeRunningTest } from './current-test.ts'
 import { classifyOwner } from './request-owner.ts'
 import { noteRequestTaken, watchForSkippedReplay } from './test-file-end.ts'
 
 const slugLengthMax = 60
-
-/** By the run of a test file. */
-const callCounts = new WeakMap<object, Map<string, number>>()
-
-let hasExplainedSearch = false
 
 /** The digest separates titles that have the same slug. */
 export function formatFolderName(title: string): string {
@@ -40,14 +35,6 @@ export function formatFolderName(title: string): string {
     .replace(/[^a-z0-9]+/g, '-')
     .slice(0, slugLengthMax)
   return `${slug}-${digest(title)}`.replace(/^-|(?<=-)-/g, '')
-}
-
-/** Counts a call, and numbers those with one title from the second on. */
-export function numberCall(title: string): string {
-  const { fileRun, file, attempt } = describeRunningTest()
-  const counts = getOrCreate(callCounts, fileRun, () => new Map<string, number>())
-  const count = increment(counts, `${file} ${attempt} ${title}`)
-  return count > 1 ? `${title} (${count})` : title
 }
 
 /** The fields of a failure that say where it comes from. */
@@ -64,7 +51,8 @@ export class TestCall {
   ownsRequest = false
   protected readonly sameTitle: FailureRecord['sameTitle']
   protected readonly testPath: string
-  private replayed: FailureRecord | undefined
+  /** If it replays one. Its next token or file keeps the original plan. */
+  protected token: FailureRecord | undefined
 
   constructor(testFile: string | undefined, title: string, sameTitle?: FailureRecord['sameTitle']) {
     this.testFile = testFile ?? 'test'
@@ -83,8 +71,6 @@ export class TestCall {
   takeSearch(): SearchOptions {
     const request = readReplayRequest()
     if (request === null || !('search' in request) || !this.claim(request)) return {}
-    if (hasExplainedSearch) return request.search
-    hasExplainedSearch = true
     const { engine, host } = request.failure
     const origin = `lightcone ${engine}${host ? `, Node ${host.node}, ${formatRegion(host)}` : ''}`
     process.stderr.write(
@@ -101,13 +87,9 @@ export class TestCall {
     const request = readReplayRequest()
     if (request === null || 'search' in request || !this.mayOwn(request.failure)) return null
     const resolved = resolveToken(request, scenario, folder)
-    return this.claim(request, resolved) ? this.select(resolved) : null
-  }
-
-  /** Notes the failure that is replayed, whose original plan its next token or file keeps. */
-  protected select(named: NamedFailure): NamedFailure {
-    if (named.path === undefined) this.replayed = named.failure
-    return named
+    if (!this.claim(request, resolved)) return null
+    if (resolved.path === undefined) this.token = resolved.failure
+    return resolved
   }
 
   /** Once a test with this title is added or removed, a position says nothing, and all replay it. */
@@ -135,13 +117,9 @@ export class TestCall {
 
   /** The fields of a token that identify this call. */
   get identity(): Partial<FailureRecord> {
-    const { runner, name } = this.test
-    return {
-      ...(name !== undefined && { test: name }),
-      testPath: this.testPath,
-      ...(this.sameTitle && { sameTitle: this.sameTitle }),
-      ...(runner !== 'vitest' && { testRunner: runner }),
-    }
+    const { sameTitle, testPath, test } = this
+    const testRunner = test.runner === 'vitest' ? undefined : test.runner
+    return withoutUndefined({ test: test.name, testPath, sameTitle, testRunner })
   }
 
   /** The fields of a saved failure that identify its test, and those that a token passes on. */
@@ -150,12 +128,8 @@ export class TestCall {
   }
 
   protected get tokenFields(): Partial<FailureRecord> {
-    const { fromToken, original, isShrunk } = this.replayed ?? {}
-    return {
-      ...(fromToken && { fromToken }),
-      ...(original && { original }),
-      ...(isShrunk && { isShrunk }),
-    }
+    const { fromToken, original, isShrunk } = this.token ?? {}
+    return withoutUndefined({ fromToken, original, isShrunk })
   }
 }
 

@@ -32,7 +32,7 @@ function toPortableToken(token: string): string {
 }
 
 /** Writes a failure beside the reports. Returns the path or, if it cannot be written, the token. */
-export function writeReplayFile(
+function writeReplayFile(
   token: string,
   project: string,
   createRecord: () => FailureRecord,

@@ -294,7 +294,7 @@ describe('the package', () => {
     )
     expect(text).toContain('✗ mutual exclusion is violated')
     expect(text).toMatch(/! fault#1: at .* crash server/)
-    expect(text).toMatch(/npx lightcone replay corpus\/lock\/mutual-exclusion-\w+\.json/)
+    expect(text).toMatch(/Keep: +commit corpus\/lock\/mutual-exclusion-\w+\.json/)
     expect(readdirSync(join(consumer.folder, 'corpus/lock'))).toHaveLength(1)
     expect(
       consumer.vitestReport('lock.test.ts').testResults[0]!.assertionResults[0]!.failureMessages[0],

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, inject, it, onTestFinished } from 'vitest'
+import { declareReplayTable } from '../../front-ends/testing/replay-table.ts'
 import { runSlowTest, slowWork } from '../../front-ends/testing/slow-event.ts'
 import {
   awkwardNames,
@@ -25,6 +26,8 @@ function install(...packages: string[]): () => void {
   return () => consumer.remove()
 }
 
+const getPackages = () => join(consumer.folder, 'node_modules')
+
 /** Returns all output of Node.js. */
 function runNode(status: number, ...args: string[]): string {
   const result = spawnSync('node', args, { cwd: consumer.folder, encoding: 'utf8' })
@@ -42,11 +45,20 @@ describe.each([
 
   beforeAll(() => {
     const tools = [`jest@${version}`, `@types/jest@${version}`, 'ts-jest@29', 'typescript@5']
-    const remove = install(...tools, `ioredis@${ioredis}`, 'pg@8', 'nanoid@3', 'uuid@11')
+    const remove = install(
+      ...tools,
+      `ioredis@${ioredis}`,
+      'pg@8',
+      'nanoid@3',
+      'uuid@11',
+      'fast-check',
+    )
     consumer.copy('test/environments/installed/jest', '.')
     consumer.write('example.spec.js', jestExample!)
     return remove
   })
+
+  describe('a log', { tags: 'posix' }, () => declareReplayTable('jest', getPackages))
 
   it.each(['--runInBand', '--maxWorkers=2'])('runs CommonJS with %s', (workers) => {
     const output = runNode(0, jest, '--preset=lightcone', workers, 'commonjs', 'example')
@@ -123,7 +135,7 @@ describe.each([
     expect(first).toMatch(/20 operations.* to .*1 operation/)
     for (const check of ['expect', 'assert'])
       expect(first).toContain(`jest --runTestsByPath failing.spec.js -t "fails with ${check}"`)
-    const [saved] = first.match(/(?<=Saved as )\S+\.json/)!
+    const [saved] = first.match(/(?<=commit )\S+\.json/)!
     expect(runNode(64, 'node_modules/.bin/lightcone', 'replay', saved)).toContain(
       'jest --runTestsByPath failing.spec.js',
     )
@@ -207,7 +219,9 @@ test('slow', () => simulated({ seed: 7 }, async () => { ${slowWork} }), 600_000)
 })
 
 describe('other runners', () => {
-  beforeAll(() => install('mocha'))
+  beforeAll(() => install('mocha', 'fast-check'))
+
+  describe('mocha', { tags: 'posix' }, () => declareReplayTable('mocha', getPackages))
 
   it('let the event loop turn, without a new timeout', () => {
     const file = 'event-loop.spec.js'
@@ -250,7 +264,7 @@ it('connects', (done) => {
     const source = runner === 'node' ? nodeExample! : nodeExample!.replace(/import \{ it.*/, '')
     const args = [...command.split(' '), file]
     consumer.write(file, source.replace('=> message', '=> -message'))
-    expect(runNode(1, ...args)).toContain('Saved as')
+    expect(runNode(1, ...args)).toContain('Keep:   commit')
     expect(runNode(1, ...args)).toContain('still fails')
     consumer.write(file, source)
     runNode(0, ...args)

@@ -143,6 +143,6 @@ it('writes a service whose test fails until its comment is followed', async () =
   expect(failed.stderr).toContain('insert into deposits')
   edit('bank.test.mjs', 'key text', 'key text unique')
   edit('bank.mjs', '($1, $2)', '($$1, $$2) on conflict (key) do nothing')
-  edit('bank.test.mjs', 'seeds: 30', `replay: '${/Saved as (\S+),/.exec(failed.stderr)[1]}'`)
+  edit('bank.test.mjs', 'seeds: 30', `replay: '${/Keep: +commit (\S+)/.exec(failed.stderr)[1]}'`)
   expect(await runNode('../../node_modules/vitest/vitest.mjs', 'run')).not.toHaveProperty('code')
 })

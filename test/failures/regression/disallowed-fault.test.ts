@@ -83,7 +83,7 @@ test.for<[string, (sim: Sim) => unknown, SimulatedOptions, SimulatedOptions]>([
     const { corpus, readPlans } = createCorpus()
     const fail = async (options: SimulatedOptions) =>
       (await catchFailure(simulated({ corpus, title: 'saved', ...options }, body))).message
-    expect(await fail(before)).toContain('Saved as')
+    expect(await fail(before)).toContain('Keep:   commit')
     const plans = readPlans()
     const unchanged = await fail(before)
     expect(unchanged).toContain('still fails')

@@ -30,7 +30,7 @@ it('a saved fault follows its call past added and removed calls of the same name
 }, async () => {
   const { corpus } = createCorpus()
   const options = { faults: [serviceFaults({ kinds: ['drop'] })], seeds: 20, budget: 0 }
-  await expect(simulated({ ...options, corpus }, pay([0, 5]))).rejects.toThrow('Saved as')
+  await expect(simulated({ ...options, corpus }, pay([0, 5]))).rejects.toThrow('Keep:   commit')
   const replaying = {
     ...options,
     seeds: 1,

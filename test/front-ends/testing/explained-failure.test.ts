@@ -1,7 +1,8 @@
 import { stripVTControlCharacters } from 'node:util'
 import { expect, it } from 'vitest'
 import { explainFailure } from '../../../src/front-ends/testing/explained-failure.ts'
-import { readFailure } from '../../../src/platform/corpus/corpus.ts'
+import { ScenarioCall } from '../../../src/front-ends/testing/scenario-call.ts'
+import { parseSearchToken, parseToken } from '../../../src/platform/corpus/token.ts'
 import { at, crash } from '../../../src/simulator/faults/fault.ts'
 import { ms, seconds } from '../../../src/simulator/kernel/time.ts'
 import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
@@ -14,8 +15,7 @@ const failing = {
   scenario: lock,
   plan: { ...planOf(lock, 1), faults },
   property,
-  isDeclared: true,
-  file: 'lock',
+  call: new ScenarioCall(lock, {}, { kind: 'seeds', testFile: import.meta.filename }),
 }
 const code = (number: number) => (text: string) => `\x1b[${number}m${text}\x1b[0m`
 const palette = { violated: code(31), heading: code(1), faint: code(2) }
@@ -28,7 +28,7 @@ it('colours highlight headings, times and violations without changing the text',
   expect(stripVTControlCharacters(coloured)).toBe(explainFailure(failing).text())
 })
 
-it('a plan that is too long for a token is kept in a file, and found again by its seed', {
+it('a plan that is too long for a token gets one that repeats its search', {
   tags: 'slow',
 }, () => {
   const seed = planOf({ ...lock, until: seconds(60) }, 7)
@@ -36,13 +36,12 @@ it('a plan that is too long for a token is kept in a file, and found again by it
     ...failing,
     scenario: { ...lock, until: seconds(60) },
     plan: seed,
-    searchOptions: 'seeds: [7, 7]',
+    search: { seed: 7 },
   }
   const text = explainFailure(long, { budget: 0 }).text()
-  expect(text).toMatch(/npx lightcone replay \S+\.json\n/)
-  expect(text).toMatch(/copy that file.*\n.*\{ replay: pathOfTheCopy \}/)
-  expect(readFailure(/replay (\S+\.json)/.exec(text)![1]!).schedule).toBeDefined()
-  expect(text).toContain('finds it again with { seeds: [7, 7] }')
+  const [token] = /lc1_[\w-]+/.exec(text)!
+  expect(parseSearchToken(token)).toMatchObject({ search: { seed: 7 } })
+  expect(() => parseToken(token)).toThrow('repeats the search of a test')
 })
 
 it('a long script is truncated to fit a screen, and a long trace keeps its last events', {
@@ -58,24 +57,4 @@ it('a long script is truncated to fit a screen, and a long trace keeps its last 
   expect(text).toContain('\nWith more time it may get smaller: { budget: seconds(60) }.\n\n')
   expect(text).toMatch(/\n {4}fault#\d+: at [^\n]*\n {4}… 47 faults more\n/)
   expect(text).toMatch(/holds: false → true.*\n\nCounterexample/)
-})
-
-it('a scenario without a file of its own needs one for the command line, and says so', {
-  tags: 'slow',
-}, () => {
-  const text = explainFailure({ ...failing, file: null }).text()
-  expect(withoutTokens(text)).toContain(
-    'To see it again, event by event, or with --report run.html as a page, with the scenario exported by default from my-scenario.ts:\n  npx lightcone replay lc1_… my-scenario.ts\n',
-  )
-})
-
-it('an undeclared property must be added for the command line, and is passed directly in a test', {
-  tags: 'slow',
-}, () => {
-  const text = explainFailure({ ...failing, isDeclared: false }).text()
-  expect(text).toContain(
-    'event by event, add the property to the holds list of the scenario:\n  npx lightcone replay lc1_',
-  )
-  expect(text).toContain('expect(myScenario).toUphold(myProperty, { token: theTokenAbove })')
-  expect(text.match(/lc1_/g)).toHaveLength(1)
 })

@@ -32,7 +32,7 @@ function runTest(project: VitestProject, name: string, env = {}): string {
 }
 
 function readPage(output: string): string {
-  const html = readFileSync(new URL(/Trace viewer: (\S+)/.exec(output)![1]!), 'utf8')
+  const html = readFileSync(new URL(/Viewer: (\S+)/.exec(output)![1]!), 'utf8')
   const read = (id: string) => new RegExp(`id="lightcone-${id}">([^<]*)`).exec(html)![1]!
   const recording = gunzipSync(Buffer.from(read('recording'), 'base64'))
   return JSON.stringify(JSON.parse(read('origin'))) + recording

@@ -75,7 +75,7 @@ const commonTests: Record<string, string> = {
       if (hasBug) throw new Error('planted in <conformance>')
       return [...items]
     },
-  }, { save: true, seeds: 1, budget: 0 })`,
+  }, { save: true, seeds: 1 })`,
 }
 
 const vitestTests: Record<string, string> = {
@@ -118,7 +118,7 @@ function createFiles(runner: Runner, hasBug: boolean): Record<string, string> {
     'package.json': JSON.stringify({ jest: { preset: 'lightcone', testTimeout: 60_000 } }),
     'vitest.config.mjs':
       'export default { test: { testTimeout: 0, server: { deps: { external: [/dist/] } } } }',
-    'exported.mjs': `${common}\nexport default addition('exported scenario')`,
+    'exported.mjs': `${common}\nexport default { ...addition('exported scenario'), title: 'Exported' }`,
     [runners[runner].file]: lines.join('\n'),
   }
 }

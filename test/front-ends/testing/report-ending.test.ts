@@ -1,7 +1,11 @@
 import { lateMessages, ms, serviceFaults } from 'lightcone'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { expect, it } from 'vitest'
-import { parseToken } from '../../../src/platform/corpus/token.ts'
+import {
+  encodeSearchToken,
+  parseSearchToken,
+  parseToken,
+} from '../../../src/platform/corpus/token.ts'
 import { catchFailure } from '../../real-code/inline/run-once.ts'
 
 async function ping(sim: Sim) {
@@ -16,19 +20,29 @@ const findToken = async (test: Promise<unknown>) =>
 
 const faults = [serviceFaults({ kinds: ['drop'] })]
 
-it.concurrent('a test without a name gets its token as an option', { tags: 'slow' }, async () => {
+it.concurrent('a test without a name gets the command of its file', { tags: 'slow' }, async () => {
   const { message } = await catchFailure(run({ faults }))
-  const [, replay] = /replay: '(lc1_\S+)'/.exec(message)!
+  expect(message).toMatch(/^Replay: .* vitest run \S+report-ending\.test\.ts(?:;|$)/m)
+  const [replay] = /lc1_[\w-]+/.exec(message)!
   await expect(run({ faults, replay })).rejects.toThrow('The given token fails')
 })
 
 it('a long plan is replaced by the options that find it again', async () => {
   const long = { operations: () => ['x'.repeat(2_000)], seeds: [7, 9] } as const
   const rejectOperations = (sim: Sim) => expect(sim.operations).toEqual([])
-  await expect(run(long, rejectOperations)).rejects.toThrow('same code with { seed: 7 }')
-  await expect(run({ ...long, faults, shard: '1/2' }, rejectOperations)).rejects.toThrow(
-    "same code with { seeds: [7, 9], shard: '1/2' }",
-  )
+  const findSearch = async (options: SimulatedOptions) =>
+    parseSearchToken(await findToken(run(options, rejectOperations)))!.search
+  expect(await findSearch(long)).toEqual({ seed: '7' })
+  expect(await findSearch({ ...long, faults, shard: '1/2' })).toEqual({
+    seeds: [7, 9],
+    shard: '1/2',
+  })
+})
+
+it('a token sets no options but those of a search', () => {
+  const search = { seed: 7, corpus: '/' }
+  const token = encodeSearchToken({ failure: { engine: '0', scenario: 'lock' }, search })
+  expect(parseSearchToken(token)!.search).toEqual({ seed: 7 })
 })
 
 it("a token does not hold the failure's message", async () => {

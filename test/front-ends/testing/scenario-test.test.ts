@@ -310,7 +310,7 @@ describe('the front ends', { tags: 'slow' }, () => {
   const getExplanation = (text = '') =>
     text
       .slice(text.indexOf('✗'))
-      .split(/\n\nTo (?:show|see)|\n\nTrace viewer/)[0]!
+      .split(/\n\nTo (?:show|see)|\n\nReplay:/)[0]!
       .split('\n\n')
       .filter((paragraph) => !/^(?:\d+ of \d+ seed|None of|The first run|Plan \d)/.test(paragraph))
   const getToken = (text = '') => /lc1_[\w-]+/.exec(text)?.[0]
@@ -374,7 +374,7 @@ describe('the front ends', { tags: 'slow' }, () => {
       expect(maskNode(inline!)).toContain(maskNode(/✗ .*/.exec(out)![0].replace(/^.*: /, '')))
       for (const text of printed) {
         expect(getExplanation(text)).toEqual(getExplanation(out))
-        expect(getToken(text)).toBe(getToken(out))
+        expect(parseToken(getToken(text)!)).toMatchObject({ scenario: name, plan, property })
         expect(text).not.toContain('--full')
         expect(existsSync(fileURLToPath(/file:\S+\.html/.exec(text!)![0]))).toBe(true)
       }
@@ -451,7 +451,7 @@ describe('the front ends', { tags: 'slow' }, () => {
   })
 
   it("give the viewer the source of a program's steps", () => {
-    const [, url] = /Trace viewer: (\S+)/.exec(findPrinted('the steps of an inline program')!)!
+    const [, url] = /Viewer: (\S+)/.exec(findPrinted('the steps of an inline program')!)!
     expect(readFileSync(new URL(url!), 'utf8')).toMatch(/"flag\.program\.ts":\{"1":".*","2":"/)
   })
 
@@ -510,7 +510,7 @@ describe('the front ends', { tags: 'slow' }, () => {
 
   it('give a command that replays an inline failure alone', async () => {
     const printed = findPrinted('inline')!
-    const path = /Saved as (\S+),/.exec(printed)![1]!
+    const path = /Keep: +commit (\S+)/.exec(printed)![1]!
     const vitestCommand = /\S*LIGHTCONE_REPLAY=.*/.exec(printed)![0]
     const [token] = /lc1_[\w-]+/.exec(vitestCommand)!
     for (const name of ['replay', 'explain'])

@@ -57,7 +57,7 @@ describe('a credential of the environment', { tags: 'slow' }, () => {
     ['as the password of a URL', { DATABASE_URL: `postgres://app:${value}@db/shop` }],
   ])('is known %s, and hidden where a run uses it without one', (_, env) => {
     const report = run('traffic', env)
-    expect(report).toMatch(/GET \/bot<secret \w+>.*Saved as/s)
+    expect(report).toMatch(/GET \/bot<secret \w+>.*Keep: +commit/s)
     expect(report).not.toContain(value)
   })
 
@@ -89,6 +89,6 @@ describe('a credential of the environment', { tags: 'slow' }, () => {
     ['it is a small number', { VALUE: '86400000', AUTH: '86400000' }, '86400000'],
     ['the user asks', { BOT_TOKEN: value, LIGHTCONE_SHOW_SECRETS: '1' }, value],
   ])('is printed and saved if %s', (_, env, shown) => {
-    expect(run('operations', env)).toMatch(RegExp(`refused '${shown}'.*Saved as`, 's'))
+    expect(run('operations', env)).toMatch(RegExp(`refused '${shown}'.*Keep: +commit`, 's'))
   })
 })

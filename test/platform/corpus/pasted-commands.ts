@@ -29,7 +29,7 @@ export function paste(command: string, cwd: string, env: object = {}): string {
 }
 
 export function findReplayCommand(report: string): string {
-  return /^ +(LIGHTCONE_REPLAY=lc1_.*)/m.exec(report)![1]!
+  return /^ *(?:Replay:)? (LIGHTCONE_REPLAY=lc1_.*)/m.exec(report)![1]!
 }
 
 /** Lists the tests whose errors the output has. */

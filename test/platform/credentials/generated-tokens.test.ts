@@ -222,7 +222,7 @@ describe('a generated value', { tags: 'slow' }, () => {
   }
 
   function readPage(report: string): string {
-    const page = readFileSync(new URL(/Trace viewer: (\S+)/.exec(report)![1]!), 'utf8')
+    const page = readFileSync(new URL(/Viewer: (\S+)/.exec(report)![1]!), 'utf8')
     const recordings = page
       .match(/H4sI[\w+/=]+/g)!
       .map((it) => gunzipSync(Buffer.from(it, 'base64')))
@@ -236,13 +236,13 @@ describe('a generated value', { tags: 'slow' }, () => {
   ])('in %s reaches neither the report, the saved failure nor the page', (name, env, before) => {
     const report = run(name, env)
     expect(report).toContain(`${before}<secret `)
-    const saved = project.read(/Saved as (\S+),/.exec(report)![1]!)
+    const saved = project.read(/Keep: +commit (\S+)/.exec(report)![1]!)
     expect([report, saved, readPage(report)].join()).not.toContain(value.slice(6, 16))
   })
 
   it('in the operations is saved, and its token replays', () => {
     const report = run('operations', { KEY: value })
-    expect(report).toMatch(/refused <secret \w+>.*Saved as/s)
+    expect(report).toMatch(/refused <secret \w+>.*Keep: +commit/s)
     const token = /LIGHTCONE_REPLAY='?(lc1_[\w-]+)/.exec(report)![1]!
     expect(run('operations', { KEY: value, LIGHTCONE_REPLAY: token })).toMatch(/refused <secret /)
   })

@@ -50,7 +50,7 @@ describe('in a scenario that is not tuned to the bug', { timeout: 900_000 }, () 
         check(world, { seed, runs: 500, budget: 1, corpus: false })
         return false
       } catch (error) {
-        expect(`${error}`).toContain('lightcone replay ')
+        expect(`${error}`).toContain('Replay: ')
         return true
       }
     }

@@ -56,6 +56,6 @@ it('a failure with a large buffer that 0.7.0 saved replays, and keeps its stored
 
   const options = { seeds: 1, corpus: emptyFolder(), save: true }
   const { message } = await catchFailure(simulated(options, upload))
-  const { hash, trail } = readFailure(/Saved as (.*?\.json)/.exec(message)![1]!)
+  const { hash, trail } = readFailure(/Keep: +commit (.*?\.json)/.exec(message)![1]!)
   expect(readFailure(replay)).toMatchObject({ hash, trail })
 })

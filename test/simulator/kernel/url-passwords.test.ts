@@ -35,7 +35,7 @@ it('a saved failure has no password, replays, and matches an older file that has
         throw new Error(`cannot reach ${url}`)
       }),
     )
-  const path = /Saved as (.*?\.json)/.exec((await fail()).message)![1]!
+  const path = /Keep: +commit (.*?\.json)/.exec((await fail()).message)![1]!
   const text = readFileSync(path, 'utf8')
   expect(text).not.toContain('hunter')
   expect((await fail()).message).toContain(`${path} still fails.`)

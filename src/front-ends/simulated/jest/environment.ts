@@ -23,19 +23,18 @@ import {
   enterHermeticMode,
   leaveHermeticMode,
 } from '../../../real-code/inline/real-sockets/hermetic-mode.ts'
-import { type CurrentTest, setTestFinder } from '../../testing/current-test.ts'
+import {
+  type CurrentTest,
+  callCounts,
+  nameTest,
+  setTestFinder,
+} from '../../testing/current-test.ts'
 import { requireRequestTaken } from '../../testing/test-file-end.ts'
 import { bridgeName } from '../checks/assertion-coverage.ts'
 import { installGlobals } from '../globals/install.ts'
 import { exportCondition, loaderKey } from './entry-loader.ts'
 import { observeJestExpect } from './expect-calls.ts'
-import {
-  type CallName,
-  type DeclaredTest,
-  formatCallTitle,
-  locateAmongSameTitles,
-  setJestFile,
-} from './jest-state.ts'
+import { type DeclaredTest, setJestFile } from './jest-state.ts'
 import { type CircusEvent, RunningJestTests } from './running-tests.ts'
 import { type Sandbox, shareBuiltInTypes, wrapSandbox } from './sandbox.ts'
 
@@ -111,10 +110,8 @@ export default class LightconeEnvironment extends BaseEnvironment {
   readonly #scope: FileScope
   #test: Block | undefined
   #tests: readonly Block[] = []
-  #callCount = 0
   readonly #fileChecks: ((tests: readonly DeclaredTest[]) => void)[] = []
   readonly #testChecks: (() => void)[] = []
-  readonly #callers = new Set<Block>()
   readonly #runningTests = new RunningJestTests()
 
   constructor(config: JestConfig, context: { readonly testPath: string }) {
@@ -158,7 +155,6 @@ export default class LightconeEnvironment extends BaseEnvironment {
       hasV8Coverage: collectCoverage && coverageProvider === 'v8',
       sandbox,
       require: (path) => sandboxRequire(path),
-      nameCurrentCall: () => this.#nameCurrentCall(),
       listRunningTests: () => this.#runningTests.list(),
       wrapGlobals: () => wrapSandbox(sandbox),
     })
@@ -193,7 +189,6 @@ export default class LightconeEnvironment extends BaseEnvironment {
     if (name === 'test_done' && test === this.#test) this.#checkTest(test!)
     if (name !== 'test_start' && name !== 'test_done') return
     this.#test = name === 'test_start' ? test : undefined
-    this.#callCount = 0
   }
 
   override async teardown(): Promise<void> {
@@ -220,30 +215,19 @@ export default class LightconeEnvironment extends BaseEnvironment {
       name: test.name,
       title: getTitle(test),
       hasPassed: test.status === 'done' && test.errors?.length === 0 && !test.failing,
-      hasCalled: test.concurrent === true || this.#callers.has(test),
+      hasCalled: test.concurrent === true || callCounts.has(test),
     }
   }
 
+  /** Gives the same titles as under vitest, so that saved failures serve both. */
   #describeCurrentTest(): CurrentTest {
     const test = this.#test?.concurrent ? undefined : this.#test
     return {
       runner: 'jest',
       file: this.#file,
-      name: test?.name,
-      title: test && getTitle(test),
-      titles: this.#tests.map(getTitle),
+      ...nameTest(test, this.#tests, getTitle),
       fileRun: this,
       attempt: `${test?.invocations}`,
     }
-  }
-
-  /** Gives the same titles as under vitest, so that saved failures serve both. */
-  #nameCurrentCall(): CallName | null {
-    const test = this.#test
-    if (test === undefined || test.concurrent) return null
-    this.#callers.add(test)
-    const title = formatCallTitle(getTitle(test), ++this.#callCount)
-    const sameTitle = locateAmongSameTitles(test, this.#tests, getTitle)
-    return { file: this.#file, name: test.name, title, sameTitle }
   }
 }

@@ -1,37 +1,13 @@
 // What `simulated()` knows of Jest. The environment supplies it, so nothing here loads Jest.
 
-import type { FailureRecord } from '../../../failures/replay/failure-record.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import type { RunningTest } from '../scheduling/running-test.ts'
 import { missingPresetMessage } from './entry-loader.ts'
 
-/** One call of `simulated`. `name` selects its test on the command line. */
-export interface CallName {
-  readonly file: string
+/** A test of a file that has ended, whether or not it has run. */
+export interface DeclaredTest {
   readonly name: string
   readonly title: string
-  /** Set if other tests of the file have the same title. */
-  readonly sameTitle: FailureRecord['sameTitle']
-}
-
-/** @param tests Those of the test's file, in the order of their declarations. */
-export function locateAmongSameTitles<Test>(
-  test: Test,
-  tests: readonly Test[],
-  getTitle: (test: Test) => string,
-): CallName['sameTitle'] {
-  const title = getTitle(test)
-  const same = tests.filter((other) => getTitle(other) === title)
-  return same.length > 1 ? { position: same.indexOf(test) + 1, count: same.length } : undefined
-}
-
-/** Numbers the calls of `simulated` in one test, from the second on. */
-export function formatCallTitle(testTitle: string, count: number): string {
-  return count > 1 ? `${testTitle} (${count})` : testTitle
-}
-
-/** A test of a file that has ended, whether or not it has run. */
-export interface DeclaredTest extends Pick<CallName, 'name' | 'title'> {
   readonly hasPassed: boolean
   /** Whether it has called `simulated`. A concurrent test may have. */
   readonly hasCalled: boolean
@@ -56,8 +32,6 @@ export interface JestFile extends RunnerFile {
   readonly sandbox: typeof globalThis
   /** Returns the test file's own copy of a module. */
   require(path: string): unknown
-  /** Returns `null` if the current test is unknown, as among concurrent tests. */
-  nameCurrentCall(): CallName | null
   /** Also wraps what has replaced a global since the last call, such as fake timers. */
   wrapGlobals(): void
   listRunningTests(): RunningTest[]

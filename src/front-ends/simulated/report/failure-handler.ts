@@ -141,11 +141,7 @@ export class FailureHandler {
       origin: lost === null ? origin : `${origin} It cannot be saved: ${lost}. ${impureAdvice}`,
       shouldSave: isNew && options.save !== false && readRequestedStep() === undefined,
       keepsPlan,
-      offersSaving:
-        isNew &&
-        files.hasTitle &&
-        options.corpus !== false &&
-        (options.save === false || files.corpus === null),
+      offersSaving: isNew && files.hasTitle && options.corpus !== false,
       search: lost === null && !outerProperty ? search : null,
       options,
       outerProperty,

@@ -68,13 +68,13 @@ interface FoundFailure {
   readonly origin: string
   /** Whether to save it in the corpus. */
   readonly shouldSave: boolean
-  /** Whether only the option `save` keeps it from being saved. */
+  /** Whether the option `save` would keep it. */
   readonly offersSaving: boolean
   /** Whether its plan is reported without further shrinking. */
   readonly keepsPlan: boolean | undefined
   /** The options with which the test finds it again; `null` if its plan does not repeat it. */
   readonly search: SearchOptions | null
-  readonly options: ReportOptions
+  readonly options: ReportOptions & { readonly save?: boolean }
   readonly outerProperty: OuterProperty | undefined
   /** With `keepGoing`: the systematic runs with this failure, once all have run. */
   readonly failingTrials: readonly FailingTrial[] | undefined
@@ -292,7 +292,7 @@ function createError(
       call: files,
       located,
       search: failure.search ?? {},
-      offersSaving: failure.offersSaving,
+      offersSaving: failure.offersSaving && options.save !== true,
     }),
   ]
   const finding = findings.get(Object(state.failure?.error))

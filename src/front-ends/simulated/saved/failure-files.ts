@@ -6,9 +6,8 @@ import { corpusSubfolder, readCorpus, type SavedFailure } from '../../../platfor
 import { type NamedFailure, readNamedFailure } from '../../../platform/corpus/named-replay.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
-import { describeRunningTest } from '../../testing/current-test.ts'
-import { type CallSource, numberCall, resolveToken, TestCall } from '../../testing/test-call.ts'
-import type { CallName } from '../jest/jest-state.ts'
+import { type CurrentTest, describeRunningTest, numberCall } from '../../testing/current-test.ts'
+import { type CallSource, resolveToken, TestCall } from '../../testing/test-call.ts'
 
 export class FailureFiles extends TestCall {
   readonly title: string
@@ -24,7 +23,7 @@ export class FailureFiles extends TestCall {
   constructor(
     testFile: string | undefined,
     options: { readonly title?: string; readonly corpus?: string | false; readonly save?: boolean },
-    call: CallName | null,
+    call: Pick<CurrentTest, 'title' | 'sameTitle'> | null,
   ) {
     const given = options.title ?? call?.title
     const runningTitle = describeRunningTest().title
@@ -37,11 +36,6 @@ export class FailureFiles extends TestCall {
     // Under node:test and mocha, a test without the option `title` saves only on request.
     const { corpus = given !== undefined || options.save ? this.ownCorpus : false } = options
     this.corpus = this.hasTitle && corpus !== false ? corpus : null
-  }
-
-  /** The name by which the test runner selects the test. */
-  get testName(): string | undefined {
-    return this.test.name
   }
 
   /** The test's own folder in its corpus. */
@@ -64,7 +58,9 @@ export class FailureFiles extends TestCall {
   readSelected(replay: string | undefined, scenario: Scenario): NamedFailure | null {
     const requested = this.takeFailure(scenario, this.folder)
     if (requested !== null || replay === undefined) return requested
-    return this.select(resolveToken(readNamedFailure(replay), scenario, this.folder))
+    const selected = resolveToken(readNamedFailure(replay), scenario, this.folder)
+    if (selected.path === undefined) this.token = selected.failure
+    return selected
   }
 
   /** Tells apart the HTML reports of tests with equal names. */

@@ -15,7 +15,7 @@ import { getOrCreate } from '../../../simulator/data/collections.ts'
 import type { Diagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import { editDistance } from '../../../simulator/kernel/nearest.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
-import { findCurrentTest } from '../../testing/current-test.ts'
+import { findCurrentTest, formatCallTitle } from '../../testing/current-test.ts'
 import {
   findPackage,
   listFiles,
@@ -23,7 +23,7 @@ import {
   ProjectFiles,
 } from '../../testing/project-files.ts'
 import { formatFolderName } from '../../testing/test-call.ts'
-import { type DeclaredTest, formatCallTitle } from '../jest/jest-state.ts'
+import type { DeclaredTest } from '../jest/jest-state.ts'
 import type { FailureFiles } from './failure-files.ts'
 
 /** A test that has not run is taken to call `simulated` at most this often. */
@@ -147,13 +147,9 @@ function listUnusedFolders(
 }
 
 /** Whether the file was rather renamed within its folder than moved to that of `call`. */
-function hasTestBeside(
-  corpus: string,
-  fileName: string,
-  { testName, title }: FailureFiles,
-): boolean {
+function hasTestBeside(corpus: string, fileName: string, { test, title }: FailureFiles): boolean {
   return listFiles(dirname(corpus)).some(
-    (path) => extname(path) === extname(fileName) && hasStringLiteral(path, testName ?? title),
+    (path) => extname(path) === extname(fileName) && hasStringLiteral(path, test.name ?? title),
   )
 }
 
@@ -231,8 +227,8 @@ function listSimilarTests(
   folder: string,
   saved: readonly SavedFailure[],
 ): FailureFiles[] {
-  const sameName = calls.filter(({ testName }) =>
-    saved.some(({ failure }) => testName !== undefined && failure.test === testName),
+  const sameName = calls.filter(({ test: { name } }) =>
+    saved.some(({ failure }) => name !== undefined && failure.test === name),
   )
   const getDistance = ({ name }: FailureFiles) => editDistance(basename(name), basename(folder))
   return [...(sameName.length > 0 ? sameName : calls)]

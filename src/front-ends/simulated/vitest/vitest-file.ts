@@ -1,9 +1,9 @@
 import { resolve } from 'node:path'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
-import { getTitle, listTests } from '../../testing/current-test.ts'
+import { callCounts, getTitle, listTests } from '../../testing/current-test.ts'
 import { onTestFileEnd } from '../../testing/test-file-end.ts'
 import type { DeclaredTest, RunnerFile } from '../jest/jest-state.ts'
-import { getWorker, hasNamedCall, type Task } from './vitest-state.ts'
+import { getWorker, type Task } from './vitest-state.ts'
 
 const files = new WeakMap<Task, RunnerFile>()
 
@@ -28,6 +28,6 @@ function describeTest(task: Task): DeclaredTest {
     name: task.name,
     title: getTitle(task),
     hasPassed: task.result?.state === 'pass' && !task.fails,
-    hasCalled: task.concurrent === true || hasNamedCall(task),
+    hasCalled: task.concurrent === true || callCounts.has(task),
   }
 }

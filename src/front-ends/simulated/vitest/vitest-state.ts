@@ -3,15 +3,9 @@
 import { isBuiltin } from 'node:module'
 import { normalize } from 'node:path'
 import { libraryRoot } from '../../../platform/package-paths.ts'
-import { getOrCreate, increment } from '../../../simulator/data/collections.ts'
 import { readCode } from '../../../simulator/data/source-text.ts'
-import { getTitle, identifyAttempt, listTests } from '../../testing/current-test.ts'
-import {
-  type CallName,
-  formatCallTitle,
-  jestFile,
-  locateAmongSameTitles,
-} from '../jest/jest-state.ts'
+import { callCounts, getTitle, identifyAttempt } from '../../testing/current-test.ts'
+import { jestFile } from '../jest/jest-state.ts'
 import type { RunningTest } from '../scheduling/running-test.ts'
 
 /** The parts of a vitest file, suite or test that are used here. */
@@ -140,30 +134,6 @@ export function findVitestExports(): VitestExports | undefined {
 /** The global in which vitest and Jest keep their matchers. */
 const matchersKey = Symbol.for('$$jest-matchers-object')
 
-const callCounts = new WeakMap<Task, Map<string, number>>()
-
-/**
- * Names the current call of `simulated` after its test and suites, with a number from the second
- * call in a test on. Returns `null` outside vitest and in concurrent tests, where the current test
- * is unknown.
- */
-export function nameCurrentCall(): CallName | null {
-  const test = getCurrentTask()
-  if (test?.type !== 'test' || test.concurrent || test.file === undefined) return null
-  const counts = getOrCreate(callCounts, test, () => new Map())
-  const count = increment(counts, identifyAttempt(test))
-  return {
-    file: test.file.filepath,
-    name: test.name,
-    title: formatCallTitle(getTitle(test), count),
-    sameTitle: locateAmongSameTitles(test, listTests<Task>(test.file), getTitle),
-  }
-}
-
-export function hasNamedCall(test: Task): boolean {
-  return callCounts.has(test)
-}
-
 /** What another worker needs in order to run only one test, as plain data. */
 export interface RepeatableTest {
   readonly title: string
@@ -171,7 +141,7 @@ export interface RepeatableTest {
   readonly context: WorkerContext & { readonly files: readonly object[] }
 }
 
-/** Returns `null` unless `nameCurrentCall` has just named the first call of a test. */
+/** Returns `null` unless a test has just made its first call of `simulated`. */
 export function describeCurrentTest(): RepeatableTest | null {
   const { current: test, ctx, config: ownConfig } = getWorker()!
   if (test === undefined || callCounts.get(test)?.get(identifyAttempt(test)) !== 1) return null

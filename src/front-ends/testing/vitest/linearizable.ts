@@ -14,20 +14,15 @@ import { noCrash } from '../../../simulator/simulation/properties/property-check
 import { checkDiagnosticLevels } from '../../../simulator/simulation/scenario/validate-scenario.ts'
 import { simulate } from '../../../simulator/simulation/simulate.ts'
 import { findScenario } from '../../../simulator/simulation/simulation.ts'
+import { explainFailure } from '../explained-failure.ts'
 import { explanationChecks } from '../failure-options.ts'
 import { generatedPlans } from '../history-samples.ts'
 import { findUnexpectedViolation, withOnlyProperty } from '../property-under-test.ts'
 import { reportDiagnostics } from '../report-diagnostics.ts'
 import { checkEmptyHistory } from './empty-histories.ts'
-import { type MatcherResult, toMatcherResult } from './expectation.ts'
+import { getPalette, type MatcherResult, toMatcherResult } from './expectation.ts'
 import { isInlineTest, isRun } from './received.ts'
-import {
-  checkRequestedRun,
-  createRunCall,
-  type ExplainedOptions,
-  explainInTest,
-  toUphold,
-} from './uphold.ts'
+import { checkRequestedRun, createRunCall, type ExplainedOptions, toUphold } from './uphold.ts'
 
 /** The options of `toBeLinearizable`. */
 export interface LinearizableMatcherOptions extends ExplainedOptions {
@@ -94,13 +89,13 @@ export function toBeLinearizable<State, Input, Output>(
       const scenario = withOnlyProperty(source, property)
       const { plan } = received
       const { name } = property
-      if (simulate(scenario, { plan }).violations.some((violation) => violation.property === name))
-        return explainInTest(this, options, {
-          scenario,
-          plan,
-          property: name,
-          call: createRunCall(this, source, property, options),
-        })
+      if (
+        simulate(scenario, { plan }).violations.some((violation) => violation.property === name)
+      ) {
+        const call = createRunCall(this, source, property, options)
+        const failing = { scenario, plan, property: name, call }
+        return explainFailure(failing, options).text(getPalette(this))
+      }
     }
     const explainedResult = checkLinearizability(history, model)
     if (explainedResult.verdict === 'not-linearizable' && explainedResult.violation) {

@@ -28,7 +28,7 @@ import { findCounterpart } from '../../../simulator/simulation/scenario/swarm.ts
 import { simulate } from '../../../simulator/simulation/simulate.ts'
 import { type Run, runsWithInjectedFaults } from '../../../simulator/simulation/simulation.ts'
 import { formatMessageSuffix } from '../../../simulator/trace/violation-text.ts'
-import { announcePlan, explainFailure, type FailingPlan } from '../explained-failure.ts'
+import { announcePlan, explainFailure } from '../explained-failure.ts'
 import {
   checkSeeds,
   corpusChecks,
@@ -212,7 +212,7 @@ function checkRun(
         )
       const call = createRunCall(state, scenario, property, options)
       const failing = { scenario: checked, plan: run.plan, property: violated, call }
-      return explainInTest(state, options, failing)
+      return explainFailure(failing, options).text(getPalette(state))
     },
   }
 }
@@ -265,15 +265,15 @@ function checkSaved(
       if (finding === 'undecided') return formatUndecided('The saved run')
       if (state.isNot)
         return `Expected the saved run to violate '${property?.name ?? failure.property}' still, but the property holds in it now.`
-      const explain = () =>
-        explainInTest(state, options, {
-          keepsPlan: isShrunkPlan(failure, run.plan),
-          scenario: checked,
-          plan: run.plan,
-          property: run.violations[0]!.property,
-          found: `It is a failure that was saved before.${note === null ? '' : ` ${note}`}`,
-          call: createRunCall(state, scenario, property, options),
-        })
+      const failing = {
+        keepsPlan: isShrunkPlan(failure, run.plan),
+        scenario: checked,
+        plan: run.plan,
+        property: run.violations[0]!.property,
+        found: `It is a failure that was saved before.${note === null ? '' : ` ${note}`}`,
+        call: createRunCall(state, scenario, property, options),
+      }
+      const explain = () => explainFailure(failing, options).text(getPalette(state))
       return withRegion(region, () => whileMuted(explain))
     },
   }
@@ -357,13 +357,4 @@ export function checkRequestedRun(
   if (!process.env[replayVariable] || state.isNot) return null
   const { request } = createRunCall(state, scenario, property, options)
   return request && runQuietly(() => checkSaved(state, scenario, property, request, options)).result
-}
-
-/** Shrinks and explains a failing plan. */
-export function explainInTest(
-  state: MatcherState,
-  options: ExplainedOptions,
-  failing: FailingPlan,
-): string {
-  return explainFailure(failing, options).text(getPalette(state))
 }

@@ -175,6 +175,6 @@ describe("a handler's console.log", { tags: 'slow' }, () => {
     expect(stdout).toMatch(/> runs\nbalance is 10\n\n/)
     expect(listLines({ out: stdout, err: '' })).toHaveLength(2)
     expect(listLines({ out: '', err: stderr })).toEqual([...both, ...both])
-    expect(readLogs(/Trace viewer: (\S+)/.exec(stderr)![1]!)).toEqual(both)
+    expect(readLogs(/Viewer: (\S+)/.exec(stderr)![1]!)).toEqual(both)
   })
 })

@@ -32,7 +32,7 @@ it.each([
   { tags: 'slow' },
   async (_, operations, test) => {
     const { corpus, readPlans } = createCorpus()
-    await expect(depositAll({ operations, corpus })).rejects.toThrow('Saved as')
+    await expect(depositAll({ operations, corpus })).rejects.toThrow('Keep:   commit')
     await expect(depositAll({ operations, corpus })).rejects.toThrow('still fails')
     expect(readPlans()).toMatchObject([{ operations: { test }, faults: [{}] }])
   },
@@ -93,7 +93,7 @@ it.each([
     })
   const hasNoLoop = (user) => expect([user.friends].flat().includes(user)).toBe(false)
   await run(({ id }) => expect(id).toBeGreaterThanOrEqual(0))
-  await expect(run(hasNoLoop)).rejects.toThrow(/takes the operation \{"?id"?:.*Saved as/s)
+  await expect(run(hasNoLoop)).rejects.toThrow(/takes the operation \{"?id"?:.*Keep: +commit/s)
   await expect(run(hasNoLoop)).rejects.toThrow('still fails')
 })
 
@@ -118,7 +118,7 @@ it('operations keep a null prototype and shared objects, in a run and in a file'
       if (first.account === second.account && !('toString' in first.account))
         throw new Error('aliased')
     })
-  await expect(run()).rejects.toThrow('Saved as')
+  await expect(run()).rejects.toThrow('Keep:   commit')
   await expect(run()).rejects.toThrow('still fails')
 })
 

@@ -31,7 +31,7 @@ it.each([
       simulated({ operations, seeds: 5, title: 'empty', corpus }, (sim) => {
         expect(sim.operations).toEqual([])
       })
-    await expect(run(before)).rejects.toThrow('Saved as')
+    await expect(run(before)).rejects.toThrow('Keep:   commit')
     await expect(run(after)).rejects.toThrow(text)
   },
 )

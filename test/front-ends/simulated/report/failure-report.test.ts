@@ -132,7 +132,7 @@ it('each failure of one test has its own page', { tags: 'slow' }, () => {
         throw new Error('from start ' + seed + '.')
       }).catch(({ message }) => console.log(message))`,
   )
-  const [first, second, repeated] = out.match(/(?<=Trace viewer: )\S+/g)!
+  const [first, second, repeated] = out.match(/(?<=Viewer: )\S+/g)!
   expect(JSON.stringify(readPage(first).failure)).toContain('from start 1.')
   expect(JSON.stringify(readPage(second!).failure)).toContain('from start 1001.')
   expect(repeated).toBe(first)
@@ -147,6 +147,6 @@ it('the failing inputs of a fast-check property share one page', { tags: 'slow' 
     }).catch(({ message }) => console.log(message))
     await fc.assert(fc.asyncProperty(fc.nat(), run), { numRuns: 2, examples: [[1], [2]] })`,
   )
-  const [first, second] = out.match(/(?<=Trace viewer: )\S+/g)!
+  const [first, second] = out.match(/(?<=Viewer: )\S+/g)!
   expect(second).toBe(first)
 })

@@ -77,7 +77,7 @@ describe('tests with equal titles', () => {
 
   it.each([1, 2])('keep their failures apart', async (own) => {
     const run = simulated({ corpus, operations: () => [own] }, () => expect.fail())
-    await expect(run).rejects.toThrow('Saved as')
+    await expect(run).rejects.toThrow('Keep:   commit')
     const saved = readCorpus(corpus).saved.map(({ failure }) => failure)
     expect(saved).toContainEqual(
       expect.objectContaining({ sameTitle: { position: own, count: 2 } }),

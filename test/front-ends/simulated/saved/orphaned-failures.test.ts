@@ -87,7 +87,7 @@ describe('the saved failure of an inline test', { tags: 'slow' }, () => {
     found = project.runTests({ BUG: '1' }).files
     rmSync(join(project.folder, 'deleted/gone.test.mjs'))
     for (const [name, { from = plain, to = from }] of Object.entries(edits)) {
-      expect(found[`${name}/${name}`]!.errors).toContain('Saved as')
+      expect(found[`${name}/${name}`]!.errors).toContain('Keep:   commit')
       rmSync(join(project.folder, name, `${name}.test.mjs`))
       write(getPath(name), to.replaceAll('$', name))
     }
@@ -100,7 +100,7 @@ describe('the saved failure of an inline test', { tags: 'slow' }, () => {
   })
 
   it.each(Object.keys(orphaning))('is named: %s', (name) => {
-    const [, path] = /Saved as (\S+),/.exec(found[`${name}/${name}`]!.errors)!
+    const [, path] = /Keep: +commit (\S+)/.exec(found[`${name}/${name}`]!.errors)!
     const notes = expect.stringContaining('Note: no test replays')
     expect(edited[getPath(name)]).toEqual({ errors: '', notes })
     expect(edited[getPath(name)]!.notes.split(path!)).toHaveLength(2)
@@ -122,7 +122,7 @@ describe('the saved failure of an inline test', { tags: 'slow' }, () => {
     expect(status).toBe(1)
   })
 
-  it('is the only kind of failure that the variable accepts', () => {
+  it('takes no token of a scenario', () => {
     const token = encodeToken({ ...parseToken(getToken('unchanged')), scenario: 'lock' })
     project.write('script/any.mjs', `${helpers}await pass()`)
     const { stderr } = project.runNode(['script/any.mjs'], { LIGHTCONE_REPLAY: token })
@@ -133,7 +133,7 @@ describe('the saved failure of an inline test', { tags: 'slow' }, () => {
     rmSync(join(project.folder, 'unchanged/__failures__'), { recursive: true })
     const env = { BUG: '1', LIGHTCONE_REPLAY: getToken('unchanged') }
     const { files } = project.runTests(env, 'unchanged', 'neighbour')
-    expect(files['unchanged/unchanged']!.errors).toMatch(/given token fails.*Saved as/s)
+    expect(files['unchanged/unchanged']!.errors).toMatch(/given token fails.*Keep: +commit/s)
     expect(files['deleted/neighbour']!.errors).toBe('')
   })
 
@@ -246,7 +246,7 @@ describe('an unfixed failure that its test has left behind', { tags: 'slow' }, (
       project.write(`${kind}/b/${kind}.test.mjs`, header + twin(kind))
     }
     for (const [name, { from = large, to = from }] of Object.entries(edits)) {
-      expect(found[`${name}/${name}`]!.errors).toContain('Saved as')
+      expect(found[`${name}/${name}`]!.errors).toContain('Keep:   commit')
       rmSync(join(project.folder, name, `${name}.test.mjs`))
       project.write(`${getPath(name)}.test.mjs`, header + to)
     }
@@ -265,11 +265,11 @@ describe('an unfixed failure that its test has left behind', { tags: 'slow' }, (
 
   it.each(twinKinds)('stays with its renamed file, if two %s have the same test', (kind) => {
     expect(edited[`${kind}/a/new`]!.errors).toContain('whose test has been')
-    expect(edited[`${kind}/b/${kind}`]!.errors).toContain('Saved as')
+    expect(edited[`${kind}/b/${kind}`]!.errors).toContain('Keep:   commit')
     expect(edited[`${kind}/b/${kind}`]!.notes).not.toContain('orphaned-failure')
   })
 
   it.each(Object.keys(failingAnyway))('is not taken for another failure: %s', (name) => {
-    expect(edited[getPath(name)]!.errors).toContain('Saved as')
+    expect(edited[getPath(name)]!.errors).toContain('Keep:   commit')
   })
 })

@@ -51,12 +51,11 @@ describe('check', () => {
   }, () => {
     const byProperty = messageOf(() => check(lock, { seed: 1, budget, assert: mutualExclusion }))
     expect(byProperty).toMatch(/^✗ mutual exclusion is violated at c\d after /)
-    const [, path] = /path: '([^']+)'/.exec(byProperty)!
     const byRun = messageOf(() =>
-      check(lock, { seed: 1, path: path!, assert: (run) => run.violations.length === 0 }),
+      check(lock, { seed: 1, path: '0', assert: (run) => run.violations.length === 0 }),
     )
     expect(byRun).toMatch(
-      /^✗ mutual exclusion is violated at c\d after [\s\S]*\n\nThe plan fails again; to start/,
+      /^✗ mutual exclusion is violated at c\d after [\s\S]*\n\nThe plan fails again, with seed 1/,
     )
   })
 
@@ -82,7 +81,7 @@ describe('check', () => {
       check(persistentLock, { seed: 1, runs: 100, assert, file: 'lock' }),
     )
     expect(withoutTokens(text)).toMatch(
-      /^✗ The assertion fails: too many crashes\n(?:[ !] .*\n)+\nPlan \d+ of 100 fails[^\n]*\n\nThe script:\n {2}nodes server c1 c2\n[^\n]*\n( {2}fault#\d: at [^\n]* crash server for [^\n]*\n){3}\nTrace viewer: .*\n\nTo debug a step: .*\n\nOnly this test evaluates the assertion\. To list the events [^\n]*:\n {2}npx lightcone replay lc1_…$/,
+      /^✗ The assertion fails: too many crashes\n(?:[ !] .*\n)+\nPlan \d+ of 100 fails[^\n]*\n\nThe script:\n {2}nodes server c1 c2\n[^\n]*\n( {2}fault#\d: at [^\n]* crash server for [^\n]*\n){3}\nReplay: …\nDebug: .*\nKeep: .*\nViewer: …$/,
     )
     expect(text.match(/^! +\d+\. .* server crashes/gm)).toHaveLength(3)
     const { plan, hash, failsAssertion } = parseToken(/lc1_\S+/.exec(text)![0])
@@ -163,7 +162,7 @@ it('names the scenario file that the test imports, or the one in the file option
   tags: 'slow',
 }, () => {
   const scenarioOf = (options: CheckOptions) =>
-    parseToken(/replay (lc1_\S+)/.exec(messageOf(() => check(lock, { seed: 1, ...options })))![1]!)
+    parseToken(/(lc1_[\w-]+)/.exec(messageOf(() => check(lock, { seed: 1, ...options })))![1]!)
       .scenario
   expect(scenarioOf({})).toBe('test/front-ends/testing/lock-server')
   expect(scenarioOf({ file: 'lock' })).toBe('lock')
@@ -177,7 +176,7 @@ describe('the corpus', () => {
     check(persistentLock, { runs: 1, corpus, file: 'lock' })
     const saving = messageOf(() => check(lock, { seed: 1, corpus, file: 'lock', save: true }))
     const [{ path }] = readCorpus(corpus).saved as [SavedFailure]
-    expect(saving).toContain('Saved as')
+    expect(saving).toContain('Keep:   commit')
     expect(saving.split(path)).toHaveLength(2)
     const again = messageOf(() =>
       check(lock, { runs: 1, corpus, file: 'lock', assert: mutualExclusion }),
@@ -195,9 +194,7 @@ describe('the corpus', () => {
     check({ ...lock, holds: [], violates: lock.holds }, { runs: 1, corpus, file: 'lock' })
   })
 
-  it('refuses to save a failure of a scenario that has no file', () => {
-    const unnamed = { ...lock, title: 'In no file' }
-    expect(() => check(unnamed, { save: true, corpus })).toThrow(/^Expected the name of a file/)
+  it('refuses to save a failure without a corpus', () => {
     expect(() => check(lock, { save: true, corpus: false })).toThrow(
       /^Expected a corpus to save failures in/,
     )
@@ -239,6 +236,6 @@ describe('the default faults find', () => {
     expect(text).toMatch(
       /^✗ election safety is violated[\s\S]*\n {2}(! | {2})fault#\d+: at \S+ \S+ crash n\d/,
     )
-    expect(text).toMatch(/npx lightcone replay lc1_/)
+    expect(text).toMatch(/Replay: .*lc1_/)
   })
 })

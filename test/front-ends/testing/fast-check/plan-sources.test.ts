@@ -26,7 +26,7 @@ function startNextRunOfFile(): void {
 it('generated values shrink together with the faults', { tags: 'slow' }, () => {
   const { corpus, readPlans } = createCorpus()
   const plan = plans(deposits, { operations })
-  expect(() => check(deposits, { ...saving, corpus, plan })).toThrow('Saved as')
+  expect(() => check(deposits, { ...saving, corpus, plan })).toThrow('Keep:   commit')
   expect(readPlans()).toMatchObject([{ operations: { client: [100] }, network: { pins: [{}] } }])
 })
 
@@ -45,7 +45,7 @@ it.each([
         assert,
         plan: plans(deposits, { operations: { client } }),
       })
-    expect(run(operations.client)).toThrow('Saved as')
+    expect(run(operations.client)).toThrow('Keep:   commit')
     expect(run(operations.client)).toThrow(/saved before, as \S+\n/)
     startNextRunOfFile()
     expect(run(fc.array(fc.nat(99)))).toThrow(/client no longer generates .* delete \S+json/)
@@ -65,7 +65,7 @@ describe('generated sizes', () => {
   it('are saved with a failure, and replayed', { tags: 'slow' }, () => {
     const { corpus, readPlans } = createCorpus()
     const run = () => check(largest, { ...saving, corpus, plan: sized({ operations }) })
-    expect(run).toThrow('Saved as')
+    expect(run).toThrow('Keep:   commit')
     expect(readPlans()).toMatchObject([
       { parameters: { size: 2 }, omittedNodes: ['n2'], operations: { client: [100] } },
     ])
@@ -95,7 +95,7 @@ it('the failure of an assert function is saved, and only a test decides it', {
   const unchecked = { ...deposits, holds: [] }
   const options = { ...saving, corpus, assert: ({ states }) => states.n1.excess === 0 }
   expect(() => check(unchecked, { ...options, plan: plans(unchecked, { operations }) })).toThrow(
-    'Saved as',
+    'Keep:   commit',
   )
   startNextRunOfFile()
   expect(() => check(unchecked, options)).toThrow('saved before')

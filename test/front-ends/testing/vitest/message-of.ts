@@ -17,6 +17,6 @@ export function messageOf(expectation: () => void): string {
 export function withoutTokens(text: string): string {
   return text
     .replace(/lc1_[\w-]+/g, 'lc1_…')
-    .replace(/(?:\$env:)?LIGHTCONE_STEP='?(\d+)(?:';)? .*/, 'LIGHTCONE_STEP=$1 …')
-    .replace(/^(?:Trace viewer|No report was written): .*/m, 'Trace viewer: …')
+    .replace(/^Replay: .*/m, 'Replay: …')
+    .replace(/^Viewer: .*/m, 'Viewer: …')
 }

@@ -18,12 +18,13 @@ import { scenario } from '../../../../src/simulator/simulation/scenario/define-s
 import { simulate } from '../../../../src/simulator/simulation/simulate.ts'
 import { Simulation } from '../../../../src/simulator/simulation/simulation.ts'
 import lock, { client, lockIsHeld, mutualExclusion, persistentLock } from '../lock-server.ts'
+import { createCorpus } from '../temporary-corpus.ts'
 import { messageOf, withoutTokens } from './message-of.ts'
 
 const failure = messageOf(() =>
   expect(lock).toUphold(mutualExclusion, { seeds: 20, budget: seconds(60) }),
 )
-const token = /replay (lc1_\S+)/.exec(failure)![1]!
+const token = /(lc1_[\w-]+)/.exec(failure)![1]!
 
 describe('a scenario', () => {
   it('that fails is explained on one screen', async () => {
@@ -249,16 +250,16 @@ describe('the corpus', () => {
     const text = messageOf(() =>
       expect(lock).toUphold(mutualExclusion, { seeds: 5, corpus, file, save: true }),
     )
-    expect(text).toContain('Saved as')
+    expect(text).toContain('Keep:   commit')
     expect(text.split(path())).toHaveLength(2)
-    expect(text).toContain(`npx lightcone replay ${path()}`)
+    expect(text).toContain(`commit ${path()}`)
     expect(readCorpus(corpus).saved[0]!.failure.plan.faults).toHaveLength(1)
   })
 
   it('is replayed before any seed, and names the file that fails', () => {
     const text = messageOf(() => expect(lock).toUphold(mutualExclusion, { seeds: 1, corpus, file }))
     expect(text).toContain(`It is a failure that was saved before, as ${path()}.`)
-    expect(text).not.toContain('Saved as')
+    expect(text).not.toContain('Keep:   commit')
     expect(lock).not.toUphold(mutualExclusion, { seeds: 1, corpus, file })
     expect(persistentLock).toUphold(mutualExclusion, { seeds: 1, corpus, file })
     expect(lock).not.toUphold(mutualExclusion, { seeds: 1, corpus: false, file })
@@ -289,19 +290,15 @@ describe('the corpus', () => {
     )
   })
 
-  it('refuses to save a failure of a property that the scenario does not declare', () => {
-    const other = always('other', client, () => false)
-    const saving = () => expect(lock).toUphold(other, { save: true, corpus, file })
-    expect(messageOf(saving)).toMatch(
-      /^Expected a property that 'A lock server .*' lists under holds/,
-    )
-  })
-
-  it('refuses to save a failure of a scenario that has no file', () => {
-    const unnamed = { ...lock, title: 'In no file' }
-    expect(
-      messageOf(() => expect(unnamed).toUphold(mutualExclusion, { save: true, corpus })),
-    ).toMatch(/^Expected the name of a file that exports 'In no file' by default/)
+  it.each([
+    ['a property that the scenario does not declare', lock, always('other', client, () => false)],
+    ['a scenario that has no file', { ...lock, title: 'In no file' }, mutualExclusion],
+  ])('keeps the failure of %s for its test', { tags: 'slow' }, (_, subject, property) => {
+    const own = createCorpus().corpus
+    const test = () => expect(subject).toUphold(property, { save: true, corpus: own, budget: 1 })
+    expect(messageOf(test)).toMatch(/commit \S+\/uphold\.test\.ts\/the-corpus-keeps-/)
+    // The second call has another name.
+    expect(messageOf(test)).toContain('saved before')
   })
 })
 

@@ -27,14 +27,13 @@ function findStep(output: string, pattern: RegExp): number {
 }
 
 function findReplayCommand(output: string): string {
-  return /^ +((?:LIGHTCONE_REPLAY=|npx lightcone replay).*)/m.exec(output)![1]!
+  return /^ *(?:Replay:)? ((?:LIGHTCONE_REPLAY=|npx lightcone replay).*)/m.exec(output)![1]!
 }
 
 /** Returns the command that a report suggests, with another step. */
 function findStepCommand(output: string, step: number): string {
   if (output.includes('with --step')) return `${findReplayCommand(output)} --step ${step}`
-  const command = /To debug a step: LIGHTCONE_STEP=\d+ (.*)/.exec(output)?.[1]
-  return `LIGHTCONE_STEP=${step} ${command ?? findReplayCommand(output)}`
+  return `LIGHTCONE_STEP=${step} ${findReplayCommand(output)}`
 }
 
 it('an error in the search for methods leaves the steps of a report as they are', {
@@ -169,7 +168,7 @@ describe('a debugger', { tags: ['slow', 'posix'] }, () => {
     }
     // The saved file fails again.
     expect((await project.paste(inVitest('simulated class'))).output).toMatch(
-      /still fails[\s\S]*LIGHTCONE_STEP=\d+ npx vitest/,
+      /still fails[\s\S]*Replay: .* npx vitest.*\nDebug: +put LIGHTCONE_STEP=\d+ before/,
     )
   })
 

@@ -17,7 +17,7 @@ export function writePageOfScript(script: string, files: Record<string, string> 
   project.write('failing.mjs', script)
   const options = { cwd: project.folder, encoding: 'utf8', stdio: 'pipe' } as const
   const out = execFileSync(process.execPath, ['failing.mjs'], options)
-  return { out, url: /Trace viewer: (\S+)/.exec(out)![1]! }
+  return { out, url: /Viewer: (\S+)/.exec(out)![1]! }
 }
 
 /** Runs a failing inline test. */

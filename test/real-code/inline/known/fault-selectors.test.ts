@@ -160,7 +160,7 @@ test('a saved failure passes once it is accepted', { tags: 'slow' }, async () =>
   const corpus = mkdtempSync(join(tmpdir(), 'lightcone-'))
   onTestFinished(() => rmSync(corpus, { recursive: true }))
   const options = { corpus, title: 'store', diagnostics: 'error' } as const
-  await expect(run(twoBugs(), options)).rejects.toThrow('Saved as')
+  await expect(run(twoBugs(), options)).rejects.toThrow('Keep:   commit')
   await run(twoBugs([lostRequest, restart]), options)
 })
 

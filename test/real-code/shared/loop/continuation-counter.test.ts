@@ -112,7 +112,7 @@ test('a loop is reported with its fault, saved and replayed', { tags: 'slow' }, 
       const ready = fetch('http://api/config')
       while (!(await ready.catch(() => null)));
     })
-  await expect(run()).rejects.toThrow(/A loop at .*fault#1: .*GET \/config.*Saved as/s)
+  await expect(run()).rejects.toThrow(/A loop at .*fault#1: .*GET \/config.*Keep: +commit/s)
   await expect(run()).rejects.toThrow(/The saved failure .* still fails/)
 })
 
