@@ -119,7 +119,7 @@ export class TestCall {
   get identity(): Partial<FailureRecord> {
     const { sameTitle, testPath, test } = this
     const testRunner = test.runner === 'vitest' ? undefined : test.runner
-    return withoutUndefined({ test: test.name, testPath, sameTitle, testRunner })
+    return withoutUndefined({ test: test.name, testPath, sameTitle, testRunner }) as object
   }
 
   /** The fields of a saved failure that identify its test, and those that a token passes on. */
@@ -129,7 +129,7 @@ export class TestCall {
 
   protected get tokenFields(): Partial<FailureRecord> {
     const { fromToken, original, isShrunk } = this.token ?? {}
-    return withoutUndefined({ fromToken, original, isShrunk })
+    return withoutUndefined({ fromToken, original, isShrunk }) as object
   }
 }
 

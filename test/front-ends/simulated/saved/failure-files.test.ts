@@ -94,8 +94,7 @@ it.each([
 ])('a failure of the test %j is replayed by the test %j %i times', (saver, reader, count) => {
   const { corpus } = createCorpus()
   const [saving, reading] = [saver, reader].map(
-    (sameTitle) =>
-      new FailureFiles('a.ts', { corpus }, { file: 'a.ts', name: 't', title: 't', sameTitle }),
+    (sameTitle) => new FailureFiles('a.ts', { corpus }, { title: 't', sameTitle }),
   )
   const plan = { seed: '1', faults: [], conditions: [], operations: {} }
   const failure = { format: failureFormat, ...saving.source, property: 'p', hash: '0', plan }
