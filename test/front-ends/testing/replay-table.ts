@@ -75,7 +75,7 @@ const commonTests: Record<string, string> = {
       if (hasBug) throw new Error('planted in <conformance>')
       return [...items]
     },
-  }, { save: true, seeds: 1 })`,
+  }, { save: true, seeds: 1, budget: 0 })`,
 }
 
 const vitestTests: Record<string, string> = {
@@ -173,7 +173,8 @@ export function declareReplayTable(runner: Runner, getPackages: () => string): v
     const { status, output } = run(findCommand(name))
     expect(status, output).toBe(1)
     expect(listFailing(withoutSource(output))).toEqual([name])
-    expect(output).toMatch(name === 'inline long plan' ? /repeats a search/ : /given token fails/)
+    const isLong = ['inline long plan', 'conformance'].includes(name)
+    expect(output).toMatch(isLong ? /repeats a search/ : /given token fails/)
     expect(listSteps(log)).toEqual(expect.arrayContaining(listSteps(output)))
     const folder = name === 'exported scenario' ? 'corpus/exported/' : `__failures__/${file}/`
     const added = listSaved().filter((path) => !before.includes(path))
