@@ -6,21 +6,18 @@
  * scenario. Without evidence either way, it is replayed tentatively and counts only if it
  * reproduces.
  */
-import { existsSync, realpathSync } from 'node:fs'
-import { dirname, join, relative, resolve, sep } from 'node:path'
+
+import { realpathSync } from 'node:fs'
+import { dirname, relative, sep } from 'node:path'
 import {
   corpusSubfolder,
   readCorpus,
   type SavedFailure,
   type UnreadableFile,
 } from '../../platform/corpus/corpus.ts'
+import { listCorpora, listProjectRoots } from '../../platform/corpus/corpus-folders.ts'
 import { formatTestCommand, readDebuggedFailure } from '../../platform/corpus/inline-failure.ts'
-import {
-  findScenarioFile,
-  formatPath,
-  isFolder,
-  projectFolder,
-} from '../../platform/corpus/project.ts'
+import { findScenarioFile, projectFolder } from '../../platform/corpus/project.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { findExportedScenarios } from './exported-scenarios.ts'
 import { readDefinition, type ScenarioLocation } from './scenario-file.ts'
@@ -67,7 +64,7 @@ export function selectSavedFailures(
       declared: location.declared,
     })
   if (corpus === false) return { saved, unreadable }
-  const allRoots = listProjectRoots(location)
+  const allRoots = listProjectRoots([...location.paths, ...(location.test ? [location.test] : [])])
   const loaded = findExportedScenarios()
   const { file: fileOption } = location
   // The files that the user's `file` option resolves to, from each project root.
@@ -120,37 +117,4 @@ export function selectSavedFailures(
     }
   }
   return { saved, unreadable }
-}
-
-/** The corpus folders to read, each with the folders from which its scenario names are resolved. */
-function listCorpora(roots: readonly string[], corpus: string | undefined): Map<string, string[]> {
-  if (corpus !== undefined && existsSync(corpus)) return new Map([[corpus, [...roots]]])
-  const corpora = new Map<string, string[]>()
-  for (const root of roots) {
-    const folder = resolve(root, corpus ?? 'corpus')
-    if (isFolder(folder)) corpora.set(formatPath(folder) || '.', [root])
-  }
-  return corpora
-}
-
-/**
- * The folders in which `lightcone run` may have saved a failure of the scenario. In a monorepo, or
- * with `vitest --root`, the working directory of the test is not the only one.
- */
-function listProjectRoots({ paths, test }: ScenarioLocation): string[] {
-  const files = [...paths, ...(test === undefined ? [] : [test])]
-  const folders = [projectFolder(), ...files.flatMap((path) => listAncestors(dirname(path)))]
-  return [...new Set(folders.filter(isFolder).map((folder) => realpathSync(folder)))]
-}
-
-/** A folder and its ancestors, up to the outermost with a package.json within its repository. */
-function listAncestors(start: string): string[] {
-  const ancestors: string[] = []
-  let count = 1
-  for (let folder = start; folder !== ancestors.at(-1); folder = dirname(folder)) {
-    ancestors.push(folder)
-    if (existsSync(join(folder, '.git'))) return ancestors
-    if (existsSync(join(folder, 'package.json'))) count = ancestors.length
-  }
-  return ancestors.slice(0, count)
 }

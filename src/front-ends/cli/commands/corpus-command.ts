@@ -21,6 +21,7 @@ import {
   describeAmbiguousName,
   findSingleScenarioFile,
   hasScenarioFile,
+  resolveSavedName,
   type ScenarioFile,
 } from '../../../platform/runner/loader/scenario-files.ts'
 import { loadScenario } from '../../../platform/runner/loader/scenario-loader.ts'
@@ -130,7 +131,7 @@ async function replayCorpus(
   { stall }: CorpusCommandOptions,
   checksAllProperties = false,
 ): Promise<Row[]> {
-  const byScenario = groupBy(saved, ({ failure }) => failure.scenario)
+  const byScenario = groupBy(saved, ({ path, failure }) => resolveSavedName(path, failure.scenario))
   const rows: Row[] = []
   for (const [name, entries] of byScenario) {
     const outcomes = await replayScenarioFailures(

@@ -8,7 +8,10 @@ import { formatTestCommand } from '../../../platform/corpus/inline-failure.ts'
 import { isFile } from '../../../platform/corpus/project.ts'
 import { readTextFile } from '../../../platform/corpus/text-file.ts'
 import { isToken, parseToken } from '../../../platform/corpus/token.ts'
-import { findScenarioFiles } from '../../../platform/runner/loader/scenario-files.ts'
+import {
+  findScenarioFiles,
+  resolveSavedName,
+} from '../../../platform/runner/loader/scenario-files.ts'
 import {
   type LoadedScenario,
   loadScenario,
@@ -119,7 +122,9 @@ export async function selectRun(
     throw new UsageError(
       'Expected a saved failure or --param, got both; a saved failure contains its parameters.',
     )
-  return { ...(await findScenario(failure.scenario, args)), seed: null, failure, stall }
+  const isNamedByFile = args.length === 0 && !isToken(name)
+  const scenario = isNamedByFile ? resolveSavedName(name, failure.scenario) : failure.scenario
+  return { ...(await findScenario(scenario, args)), seed: null, failure, stall }
 }
 
 async function selectPlannedRun(

@@ -6,6 +6,7 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { basename, dirname, extname, join, resolve } from 'node:path'
+import type { FailureRecord } from '../../../failures/replay/failure-record.ts'
 import { readCorpus, type SavedFailure } from '../../../platform/corpus/corpus.ts'
 import { defaultCorpusName, parseTestFileName } from '../../../platform/corpus/inline-failure.ts'
 import { formatPath, getNameWithin, projectFolder } from '../../../platform/corpus/project.ts'
@@ -59,17 +60,30 @@ export function listOrphansForTest(call: FailureFiles): FailureToReplay[] {
   const current = findCurrentTest()
   const listProject = () =>
     getOrCreate(projects, current?.fileRun ?? process, () => new ProjectFiles(projectFolder()))
-  const isTitleGone = (folder: string, title: string | undefined) =>
-    current !== undefined &&
-    title !== undefined &&
-    formatFolderName(title) === basename(folder) &&
-    // A test's further calls are numbered.
-    ![title, title.replace(/ \(\d+\)$/, '')].some((it) => current.titles.includes(it))
+  const findRole = (folder: string, failure: FailureRecord): FailureToReplay['role'] | null => {
+    const { test, testTitle: title } = failure
+    if (current !== undefined && title !== undefined) {
+      // A test's further calls are numbered.
+      const isDeclared = [title, title.replace(/ \(\d+\)$/, '')].some((it) =>
+        current.titles.includes(it),
+      )
+      return isDeclared || formatFolderName(title) !== basename(folder) ? null : 'orphaned'
+    }
+    // The option `title` has named the folder, and another call may still pass it. The failure is
+    // tried unless its test is known to be another, but searched for only if that title seems gone.
+    const isOther =
+      test && test !== call.testName && current?.titles.some((it) => it.endsWith(test))
+    if (isOther) return null
+    return listStringLiterals(path).some((it) => formatFolderName(it) === basename(folder))
+      ? 'uncertain'
+      : 'orphaned'
+  }
   return ignoreFileErrors(() =>
     listUnusedFolders({ path, calls: [call] }, listProject).flatMap(({ folder, isFileGone }) =>
-      readCorpus(formatPath(folder))
-        .saved.filter(({ failure }) => isFileGone || isTitleGone(folder, failure.testTitle))
-        .map((saved) => ({ ...saved, role: 'orphaned' as const })),
+      readCorpus(formatPath(folder)).saved.flatMap((saved) => {
+        const role = isFileGone ? 'orphaned' : findRole(folder, saved.failure)
+        return role === null ? [] : { ...saved, role }
+      }),
     ),
   )
 }
@@ -177,6 +191,11 @@ function listFolderNames(title: string): string[] {
 function hasStringLiteral(path: string, text: string): boolean {
   const source = readFileSync(path, 'utf8').replaceAll('\\', '')
   return ["'", '"', '`'].some((quote) => source.includes(`${quote}${text}${quote}`))
+}
+
+function listStringLiterals(path: string): string[] {
+  const literals = readFileSync(path, 'utf8').matchAll(/(['"`])((?:\\.|(?!\1)[^\\\n])*)\1/g)
+  return Array.from(literals, ([, , text]) => text!.replaceAll('\\', ''))
 }
 
 function describeOrphans(

@@ -99,9 +99,11 @@ export function* runReplayStage(
 function formatOrigin(saved: FailureToReplay): string {
   if (saved.path === undefined) return 'The given token fails.'
   const name = formatFailureName(saved)
-  return isTentative(saved)
-    ? `The ${name}, whose test has been renamed, moved or deleted, fails in this test.`
-    : `The ${name} still fails.`
+  if (!isTentative(saved)) return `The ${name} still fails.`
+  // A computed title may belong to a call that has not run yet.
+  return saved.failure.testTitle === undefined
+    ? `The ${name}, which was saved under another title or path, fails in this test.`
+    : `The ${name}, whose test has been renamed, moved or deleted, fails in this test.`
 }
 
 /** Returns the part of a saved failure whose operations can still be generated, if any. */

@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { didYouMean } from '../../../simulator/kernel/nearest.ts'
 import type { Parameters } from '../../../simulator/simulation/scenario/scenario.ts'
+import { findScenarioAbove, isInWorkingPackage } from '../../corpus/corpus-folders.ts'
 import {
   findScriptFile,
   findScriptFiles,
@@ -111,6 +112,12 @@ function resolveArgument(argument: string): FoundFile[] {
 /** Resolves a name to a user file, ignoring built-in scenarios. */
 export function findUserFile(name: string): string | undefined {
   return findScriptFile(getSearchPaths(name))
+}
+
+/** Returns the argument that selects the scenario which a saved failure names, from any folder. */
+export function resolveSavedName(savedPath: string, name: string): string {
+  if (isInWorkingPackage(savedPath) && findUserFile(name) !== undefined) return name
+  return findScenarioAbove(savedPath, name) ?? name
 }
 
 /** Returns the argument that selects a scenario: its name, unless that means something else. */

@@ -1,7 +1,7 @@
 import { execSync } from 'node:child_process'
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { beforeAll, describe, expect, it } from 'vitest'
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { encodeToken, parseToken } from '../../../../src/platform/corpus/token.ts'
 import { type FileResult, VitestProject } from '../../../platform/corpus/vitest-project.ts'
 
@@ -195,9 +195,9 @@ describe('an unfixed failure that its test has left behind', { tags: 'slow' }, (
     import { simulated } from 'lightcone/inline'
     import { describe, test } from 'vitest'
     const options = { seeds: 5, budget: 20 }
-    const count = (min, { delay = 1, message = 'large' } = {}) => () => {
+    const count = (min, { delay = 1, message = 'large', title } = {}) => () => {
       const operations = fc.array(fc.integer({ min, max: min + 9 }), { minLength: 1, maxLength: 2 })
-      return simulated({ ...options, operations }, async (sim) => {
+      return simulated({ ...options, operations, title }, async (sim) => {
         await sim.sleep(delay)
         assert(sim.operations[0] < 100, message)
       })
@@ -227,7 +227,11 @@ describe('an unfixed failure that its test has left behind', { tags: 'slow' }, (
   }
   const twinKinds = ['packages', 'folders']
   const twin = (name: string) => `test('${name}', count(100))`
-  const edits = { ...recurring, ...foreign, ...failingAnyway }
+  const retitled: Edit = {
+    from: "test('old', count(100, { title: 'old' }))",
+    to: "test('old', count(100, { title: 'new' }))",
+  }
+  const edits: Record<string, Edit> = { ...recurring, ...foreign, ...failingAnyway, retitled }
   const getPath = (name: string) => edits[name]!.newPath ?? `${name}/${name}`
   let edited: Record<string, FileResult>
 
@@ -258,6 +262,10 @@ describe('an unfixed failure that its test has left behind', { tags: 'slow' }, (
     expect(edited[getPath(name)]!.errors).toMatch(/saved failure \S+\.json, whose test has been/)
   })
 
+  it('fails its test after a new option title', () => {
+    expect(edited['retitled/retitled']!.errors).toContain('saved under another title')
+  })
+
   it.each(Object.keys(foreign))('fails no test that rules out its run: %s', (name) => {
     const notes = expect.stringContaining('[orphaned-failure:')
     expect(edited[getPath(name)]).toEqual({ errors: '', notes })
@@ -272,4 +280,27 @@ describe('an unfixed failure that its test has left behind', { tags: 'slow' }, (
   it.each(Object.keys(failingAnyway))('is not taken for another failure: %s', (name) => {
     expect(edited[getPath(name)]!.errors).toContain('Saved as')
   })
+})
+
+it('a rare failure recurs after a new title, under node:test', { tags: 'slow' }, () => {
+  const project = new VitestProject()
+  onTestFinished(() => project.remove())
+  const run = (title: string, seeds: number, { bug = 0, rest = '' } = {}) => {
+    project.write(
+      'ids.test.mjs',
+      `import { it } from 'node:test'
+      import assert from 'node:assert'
+      import { simulated } from 'lightcone/inline'
+      it('ids', () => simulated({ title: '${title}', seeds: ${seeds}, budget: 1 }, async () => {
+        assert.notEqual(Math.floor(Math.random() * 40), ${bug})
+      }))
+      ${rest}`,
+    )
+    const { status, stdout } = project.runNode(['--test', 'ids.test.mjs'])
+    return status === 0 ? 'passes' : stdout
+  }
+  expect(run('old', 200)).toContain('Saved as')
+  expect(run('new', 2)).toContain('saved under another title')
+  expect(run('new', 2, { rest: "const unused = 'old'" })).toContain('saved under another title')
+  expect(run('new', 2, { bug: -1 })).toBe('passes')
 })

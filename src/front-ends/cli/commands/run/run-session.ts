@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises'
 import { describeFaultRate } from '../../../../failures/explain/fault-rate.ts'
 import { describeCause } from '../../../../failures/explain/states-read.ts'
 import { writeFileAtomically } from '../../../../platform/corpus/atomic-write.ts'
-import { readCorpus, type UnreadableFile } from '../../../../platform/corpus/corpus.ts'
+import type { UnreadableFile } from '../../../../platform/corpus/corpus.ts'
 import {
   isUnexpectedFailure,
   type SavedOutcome,
@@ -61,7 +61,7 @@ import { formatJunit } from '../../reporters/junit.ts'
 import { printJson } from './run-json.ts'
 import { type ProgressGoal, RunProgress } from './run-progress.ts'
 import { decideOutcome, GAVE_UP, selectExitCode } from './run-verdict.ts'
-import { describeOrphans, listOrphans, selectSavedFailures } from './saved-selection.ts'
+import { describeOrphans, readCorpora, selectSavedFailures } from './saved-selection.ts'
 
 /** The reporting options shared by `run` and `merge`. */
 export interface ReportingOptions extends ReporterOptions, ExportOptions {
@@ -129,16 +129,14 @@ export class RunSession {
   /** Replays the saved failures. From this point on, Ctrl-C still produces a report. */
   async begin(selected: readonly LoadedScenario[]): Promise<void> {
     const { options, signal, replayed, stall } = this
-    const corpus =
-      options.corpus === false ? { saved: [], unreadable: [] } : readCorpus(options.corpus)
+    const corpus = readCorpora(selected, options.corpus)
     this.scenarios = selected
     this.unreadable = corpus.unreadable
-    const orphans = listOrphans(corpus.saved)
-    for (const warning of describeOrphans(orphans)) this.warn(warning)
+    for (const warning of describeOrphans(corpus.orphans)) this.warn(warning)
     createInterruptSignal(this.controller)
     for (const loaded of selected) {
       if (signal.aborted) break
-      const saved = await selectSavedFailures(corpus.saved, orphans, loaded)
+      const saved = await selectSavedFailures(corpus, loaded)
       if (saved.length === 0) continue
       this.progress.line.show(
         () => `${pluralize(saved.length, 'saved failure')} first: ${loaded.file.name}`,

@@ -1,5 +1,5 @@
 import { renameSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readCorpus } from '../../../../../src/platform/corpus/corpus.ts'
 import { BuiltCommand } from '../../built-command.ts'
@@ -80,5 +80,46 @@ describe('a saved failure', { tags: 'slow' }, () => {
     command.write('rare.js', createRare({ forbidden: 0 }))
     await command.run(['corpus', 'prune', '--passing'])
     expect(countSaved()).toBe(0)
+  })
+})
+
+describe('in a workspace', { tags: 'slow' }, () => {
+  const once = ['--seeds', '2', '--strategy', 'random']
+  const runIn = (from: string, ...args: string[]) => command.run(args, { from })
+
+  beforeEach(() => {
+    rmSync(join(command.folder, 'corpus'), { recursive: true })
+    command.write('package.json', '{}')
+    command.write('rare.js', createRare({ forbidden: 0 }))
+    for (const name of ['a', 'b']) command.write(`packages/${name}/package.json`, '{}')
+    command.write('packages/a/rare.js', createRare())
+  })
+
+  it.for(['.', 'packages/a'])('a failure saved from %s is found from any folder', async (from) => {
+    await runIn(from, 'run', relative(from, 'packages/a/rare.js'), '--seed', '830')
+    const corpus = join(from, 'corpus')
+    const [saved] = readCorpus(join(command.folder, corpus)).saved
+    const path = relative(command.folder, saved!.path)
+    for (const folder of ['.', 'packages/a', 'packages/b']) {
+      const { code, out } = await runIn(
+        folder,
+        'run',
+        relative(folder, 'packages/a/rare.js'),
+        ...once,
+      )
+      expect([code, out]).toEqual([1, expect.stringContaining('still does not hold')])
+      expect((await runIn(folder, 'replay', relative(folder, path))).code).toBe(1)
+      const listed = await runIn(folder, 'corpus', 'list', '--corpus', relative(folder, corpus))
+      expect(listed.out).toContain('still fails')
+    }
+    expect((await runIn('.', 'run', 'rare.js', ...once)).code).toBe(0)
+  })
+
+  it("a damaged file in another project's corpus counts only in the scenario's folder", async () => {
+    command.write('corpus/words/english.json', '[]')
+    command.write('packages/a/rare.js', createRare({ forbidden: 0 }))
+    expect((await runIn('packages/a', 'run', 'rare.js', ...once)).code).toBe(0)
+    command.write('corpus/packages/a/rare/damaged.json', '{')
+    expect((await runIn('packages/a', 'run', 'rare.js', ...once)).code).toBe(2)
   })
 })
