@@ -156,7 +156,8 @@ function hasTestBeside(
   { testName, title }: FailureFiles,
 ): boolean {
   return listFiles(dirname(corpus)).some(
-    (path) => extname(path) === extname(fileName) && hasStringLiteral(path, testName ?? title),
+    (path) =>
+      extname(path) === extname(fileName) && listStringLiterals(path).includes(testName ?? title),
   )
 }
 
@@ -177,7 +178,7 @@ function mayHaveOwner(
   return saved.some(({ failure: { test, testTitle } }) => {
     const isNamedAfterTest = testTitle !== undefined && formatFolderName(testTitle) === folderName
     // A renamed test may have kept its former name as the option `title`.
-    if (isNamedAfterTest) return !haveAllPassed && hasStringLiteral(path, testTitle)
+    if (isNamedAfterTest) return !haveAllPassed && listStringLiterals(path).includes(testTitle)
     return !haveAllPassed || idleTests.some(({ name }) => name === test)
   })
 }
@@ -186,11 +187,6 @@ function listFolderNames(title: string): string[] {
   return Array.from({ length: callsPerTestMax }, (_, index) =>
     formatFolderName(formatCallTitle(title, index + 1)),
   )
-}
-
-function hasStringLiteral(path: string, text: string): boolean {
-  const source = readFileSync(path, 'utf8').replaceAll('\\', '')
-  return ["'", '"', '`'].some((quote) => source.includes(`${quote}${text}${quote}`))
 }
 
 function listStringLiterals(path: string): string[] {

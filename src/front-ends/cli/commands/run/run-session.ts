@@ -132,11 +132,11 @@ export class RunSession {
     const corpus = readCorpora(selected, options.corpus)
     this.scenarios = selected
     this.unreadable = corpus.unreadable
-    for (const warning of describeOrphans(corpus.orphans)) this.warn(warning)
+    for (const warning of describeOrphans(corpus.saved)) this.warn(warning)
     createInterruptSignal(this.controller)
     for (const loaded of selected) {
       if (signal.aborted) break
-      const saved = await selectSavedFailures(corpus, loaded)
+      const saved = await selectSavedFailures(corpus.saved, loaded)
       if (saved.length === 0) continue
       this.progress.line.show(
         () => `${pluralize(saved.length, 'saved failure')} first: ${loaded.file.name}`,

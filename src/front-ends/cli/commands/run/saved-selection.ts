@@ -2,12 +2,7 @@
 
 import { realpathSync } from 'node:fs'
 import { dirname } from 'node:path'
-import {
-  type Corpus,
-  readCorpus,
-  type SavedFailure,
-  type UnreadableFile,
-} from '../../../../platform/corpus/corpus.ts'
+import { readCorpus, type UnreadableFile } from '../../../../platform/corpus/corpus.ts'
 import { listCorpora, listProjectRoots } from '../../../../platform/corpus/corpus-folders.ts'
 import { formatTestCommand } from '../../../../platform/corpus/inline-failure.ts'
 import {
@@ -24,49 +19,43 @@ import {
 } from '../../../../platform/runner/loader/scenario-loader.ts'
 import type { CorpusEntry } from '../../../../platform/runner/workers/corpus-worker.ts'
 
-interface Corpora extends Corpus {
-  /**
-   * The failures whose scenario may have been renamed, because no file of the user's has its name. A
-   * built-in scenario may have that name too.
-   */
-  readonly orphans: readonly SavedFailure[]
-}
-
-/** Reads the corpora of the scenarios. `saved` names each scenario as this command does. */
-export function readCorpora(selected: readonly LoadedScenario[], corpus: string | false): Corpora {
-  const saved: SavedFailure[] = []
-  const orphans: SavedFailure[] = []
+/**
+ * Reads the corpora of the scenarios, and names each failure's scenario as this command does. A failure
+ * is `orphaned` if no file of the user's has its name. A built-in scenario may have that name too.
+ */
+export function readCorpora(
+  selected: readonly LoadedScenario[],
+  corpus: string | false,
+): { saved: CorpusEntry[]; unreadable: UnreadableFile[] } {
+  const saved: CorpusEntry[] = []
   const unreadable: UnreadableFile[] = []
-  if (corpus === false) return { saved, orphans, unreadable }
+  if (corpus === false) return { saved, unreadable }
   const names = new Map(selected.map(({ file }) => [realpathSync(file.path), file.name]))
-  const allRoots = listProjectRoots(selected.map(({ file }) => file.path))
   const given = corpus === defaultCorpusFolder() ? undefined : corpus
-  for (const [folder, roots] of listCorpora(allRoots, given)) {
+  for (const [folder, roots] of listCorpora(listProjectRoots([...names.keys()]), given)) {
     const isOfProject = roots.includes(realpathSync(projectFolder()))
-    const findFile = (name: string) =>
-      (isOfProject && findUserFile(name)) ||
-      roots.flatMap((it) => findScenarioFile(it, name) ?? [])[0]
+    const findFile = (name: string) => roots.flatMap((it) => findScenarioFile(it, name) ?? [])[0]
     const contents = readCorpus(folder)
-    for (const entry of contents.saved) {
-      const { failure } = entry
+    for (const { path, failure } of contents.saved) {
       const file = findFile(failure.scenario)
-      const keepsName =
-        isOfProject && (!file || selected.some((it) => it.file.name === failure.scenario))
-      const scenario = keepsName ? failure.scenario : file && names.get(realpathSync(file))
-      if (scenario) saved.push({ ...entry, failure: { ...failure, scenario } })
+      const isNamedHere = isOfProject && findUserFile(failure.scenario) !== undefined
+      const scenario = isNamedHere ? failure.scenario : file && names.get(file)
+      if (scenario) saved.push({ path, failure: { ...failure, scenario }, role: 'own' })
       // Inline tests have no scenario file.
-      if (!file && !formatTestCommand(failure, '')) orphans.push(entry)
+      else if (!file && !formatTestCommand(failure, ''))
+        saved.push({ path, failure, role: 'orphaned' })
     }
     // Another project's folder of this name need not hold saved failures.
     for (const entry of contents.unreadable)
       if (isOfProject || names.has(findFile(formatPath(dirname(entry.path), folder)) ?? ''))
         unreadable.push(entry)
   }
-  return { saved, orphans, unreadable }
+  return { saved, unreadable }
 }
 
 /** Returns a warning for each name that no scenario has. */
-export function describeOrphans(orphans: readonly SavedFailure[]): string[] {
+export function describeOrphans(corpus: readonly CorpusEntry[]): string[] {
+  const orphans = corpus.filter(({ role }) => role === 'orphaned')
   return [...new Set(orphans.map(({ failure }) => failure.scenario))]
     .filter((name) => !hasScenarioFile(name))
     .map(
@@ -80,20 +69,16 @@ export function describeOrphans(orphans: readonly SavedFailure[]): string[] {
  * values than `--param` sets.
  */
 export async function selectSavedFailures(
-  { saved: corpus, orphans }: Corpora,
+  corpus: readonly CorpusEntry[],
   { file: { name, path, parameters }, scenario }: LoadedScenario,
 ): Promise<CorpusEntry[]> {
-  const own = corpus
-    .filter(({ failure }) => failure.scenario === name)
-    .map((entry) => ({ ...entry, role: 'own' as const }))
   const isBuiltIn = findUserFile(name) === undefined && hasScenarioFile(name)
-  const tentative = (isBuiltIn ? [] : orphans)
-    .filter(
-      (entry) =>
-        !own.some((it) => it.path === entry.path) && hasFittingPlan(scenario, entry.failure),
-    )
-    .map((entry) => ({ ...entry, role: 'orphaned' as const }))
-  const saved = [...own, ...tentative]
+  const saved = corpus.flatMap((entry): CorpusEntry[] => {
+    const { failure, role } = entry
+    if (failure.scenario === name && (isBuiltIn || role === 'own'))
+      return [{ ...entry, role: 'own' }]
+    return role === 'orphaned' && !isBuiltIn && hasFittingPlan(scenario, failure) ? [entry] : []
+  })
   if (parameters === undefined) return saved
   const defaults = (await loadScenario({ name, path })).variable?.parameters
   return saved.filter(({ failure }) => {
