@@ -16,7 +16,7 @@ export interface FailureToReplay extends NamedFailure {
   /**
    * Why it is selected.
    * - `own`: it was saved for this test or scenario.
-   * - `pinned`: the test names it, and stays in the suite after the fix.
+   * - `pinned`: an option of `toUphold` names it, and stays in the suite after the fix.
    * - `requested`: the user names it and expects it to recur, so a pass is always explained.
    * - `orphaned`: its owner is gone. It counts only if it recurs.
    * - `uncertain`: its owner may be another test. It counts only if its own plans fail.
@@ -33,8 +33,9 @@ export function listReplayNotes(
   const { path, role } = selected
   const doubts = doubt === undefined ? [] : [describeRegionDoubt(path, doubt)]
   if (skipped !== undefined) return [describeSkippedFault(path, skipped), ...doubts]
-  if (role === 'own' && path !== undefined)
-    return stale === undefined ? doubts : [describeStaleFailure(path, stale), ...doubts]
+  if (stale !== undefined && path !== undefined && role !== 'pinned')
+    return [describeStaleFailure(path, stale), ...doubts]
+  if (role === 'own') return doubts
   const needsReason = result.outcome === 'passes' && (role === 'requested' || region !== undefined)
   return stale !== undefined || (needsReason && doubt === undefined)
     ? [describePassingReplay(selected, withRegion(region, record), stale), ...doubts]

@@ -31,11 +31,11 @@ beforeAll(async () => {
   return () => rmSync(corpus, { recursive: true })
 }, 60_000)
 
-it('a stale file has the notes that it has in toUphold', { tags: 'slow' }, async () => {
-  const diagnostics = { 'stale-failure': 'error', 'stale-replay': 'error' } as const
+it('a stale file has the same note, found or named', { tags: 'slow' }, async () => {
+  const diagnostics = { 'stale-failure': 'error' } as const
   await expect(run({ diagnostics }, { sends: false })).rejects.toThrow('[stale-failure:')
   await expect(run({ diagnostics, replay: saved.path }, { sends: false })).rejects.toThrow(
-    '[stale-replay:',
+    '[stale-failure:',
   )
 })
 
