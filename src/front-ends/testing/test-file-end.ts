@@ -127,9 +127,10 @@ export function requireRequestTaken(fileRun: object, paths: readonly string[]): 
 }
 
 function mayBelongElsewhere(request: ReplayRequest, path: string): boolean {
+  const fileNames = listOwnerNames(request).map((name) => parseTestFileName(name)!)
+  if (fileNames.length === 0) return false
   const owner = locateOwnerFile(request)
   if (owner !== undefined) return realpathSync(owner) !== realpathSync(path)
-  const fileNames = listOwnerNames(request).map((name) => parseTestFileName(name)!)
   const project = new ProjectFiles(projectFolder(), Infinity)
   return fileNames.flatMap((name) => project.find(name)).some((other) => other !== path)
 }

@@ -299,7 +299,7 @@ it('a rare failure recurs after a new title, under node:test', { tags: 'slow' },
     const { status, stdout } = project.runNode(['--test', 'ids.test.mjs'])
     return status === 0 ? 'passes' : stdout
   }
-  expect(run('old', 200)).toContain('Saved as')
+  expect(run('old', 200)).toContain('Keep:   commit')
   expect(run('new', 2)).toContain('saved under another title')
   expect(run('new', 2, { rest: "const unused = 'old'" })).toContain('saved under another title')
   expect(run('new', 2, { bug: -1 })).toBe('passes')

@@ -26,7 +26,7 @@ function run(options: SimulatedOptions, { isFixed = true, sends = true } = {}) {
 }
 
 beforeAll(async () => {
-  await expect(run({ save: true }, { isFixed: false })).rejects.toThrow('Saved as')
+  await expect(run({ save: true }, { isFixed: false })).rejects.toThrow('Keep:   commit')
   saved = readCorpus(corpus).saved[0]!
   return () => rmSync(corpus, { recursive: true })
 }, 60_000)
