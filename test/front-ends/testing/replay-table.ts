@@ -200,6 +200,19 @@ export function declareReplayTable(runner: Runner, getPackages: () => string): v
     expect(output).toMatch(/\[(passing|stale)-replay:/)
   })
 
+  if (runner === 'vitest')
+    it('a matcher that is given one run takes its token', () => {
+      const source = `${createFiles(runner, true)[file]}
+        import { simulate } from 'lightcone'
+        it('given run', () => {
+          for (let seed = 1; seed < Number(process.env.SEEDS ?? 2); seed++)
+            expect(simulate(addition('given run'), { seed })).toUphold()
+        })`
+      writeFileSync(join(checkout, file), source)
+      const [, replay] = /Replay: (.*)/.exec(run(`SEEDS=50 ${command} -t "given run"`).output)!
+      expect(run(replay!).output).toMatch(/saved before[\s\S]*Replay: /)
+    })
+
   it('a command fails if its test has been renamed', () => {
     const source = createFiles(runner, false)[file]!
     // Without `lightcone/inline`, which watches for such commands too.
