@@ -57,7 +57,8 @@ const layers: readonly (readonly string[])[] = [
   ...within(
     'platform',
     '.',
-    ['compiler', 'corpus', 'processes'],
+    ['compiler', 'processes'],
+    'corpus',
     ['caller-file.ts', 'credentials'],
     'progress',
     'runner',

@@ -65,7 +65,6 @@ import { FailureHandler } from './report/failure-handler.ts'
 import { printOutput } from './report/failure-report.ts'
 import { TestProgress } from './report/test-progress.ts'
 import type { FailureFiles } from './saved/failure-files.ts'
-import { formatSeedLiteral } from './saved/replay-advice.ts'
 import { runReplayStage } from './saved/replay-stage.ts'
 import { describeLostOperation } from './saved/saved-operations.ts'
 import { CampaignForecast } from './scheduling/campaign-forecast.ts'
@@ -150,7 +149,7 @@ export class InlineCampaign {
       outerProperty,
       diagnostics: this.diagnostics,
       keptRunsMax: this.limits.keptRunsMax,
-      searchOptions: this.limits.formatOptions(),
+      searchOptions: this.limits.options,
       repeat: ({ plan }) => this.execute({ plan }),
       requireRepeatable: (run) => this.requireRepeatable(run),
       stopJobs: () => this.jobs?.stop(),
@@ -486,5 +485,5 @@ export class InlineCampaign {
 }
 
 function describeSeed({ plan: { seed } }: Run): string {
-  return `${formatRunSubject(seed)} fails. To run it alone, add the option seed: ${formatSeedLiteral(seed)}.`
+  return `${formatRunSubject(seed)} fails.`
 }

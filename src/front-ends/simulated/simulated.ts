@@ -1,5 +1,6 @@
 import { types } from 'node:util'
 import { findCallerFile } from '../../platform/caller-file.ts'
+import { findCurrentTest, numberCall } from '../../platform/corpus/current-test.ts'
 import { CredentialFilter } from '../../platform/credentials/credential-filter.ts'
 import { isMuted } from '../../platform/runner/debugger/muting.ts'
 import {
@@ -23,7 +24,6 @@ import { muteIfReplaying } from './debugged-test.ts'
 import { enterOuterProperty } from './generated/outer-property.ts'
 import { InlineCampaign, type SimulatedResult } from './inline-campaign.ts'
 import { type InlineParts, InlineScenario, type SuiteHooks } from './inline-scenario.ts'
-import { jestFile } from './jest/jest-state.ts'
 import { findJobChannel } from './jobs/job-messages.ts'
 import { serveRuns } from './jobs/job-server.ts'
 import { readJobSettings } from './jobs/job-settings.ts'
@@ -33,7 +33,6 @@ import { registerCall } from './saved/test-file-end.ts'
 import { listRunningTests } from './scheduling/test-runners.ts'
 import { type PausingSequence, runInSlices } from './scheduling/time-slices.ts'
 import { checkSimulatedOptions, type SimulatedOptions } from './simulated-options.ts'
-import { nameCurrentCall } from './vitest/vitest-state.ts'
 
 /**
  * Runs an async test body under simulation, once for each seed. Inside it, timers, clocks and
@@ -89,12 +88,14 @@ export function simulateVariants(
     options
   const { for: _, shard, jobs, keepGoing, addons, ...ofTest } = rest
   const { swarm, operations, messageType, faults = [], until = seconds(60), ...parts } = ofTest
-  const call = jestFile?.nameCurrentCall() ?? nameCurrentCall()
+  const test = findCurrentTest()
+  const call = test?.task ? { ...test, title: numberCall(test.title!, test.task) } : null
   const files = new FailureFiles(call?.file ?? findCallerFile(), options, call)
   is.ensure(
     files.hasTitle || (save !== true && typeof corpus !== 'string'),
     "simulated() cannot tell which test called it, and so cannot save failures. Add the option title: '…'.",
   )
+  const searched = { ...options, ...files.takeSearch() }
   const userFiles = listUserFiles(call?.file)
   for (const file of userFiles) callingFiles.add(file)
   // A suite catches the errors of an adapter on purpose, and checks them against its model.
@@ -128,7 +129,7 @@ export function simulateVariants(
         hooks,
         testFiles,
       })
-      const campaign = new InlineCampaign(inline, files, options, coverage, outerProperty)
+      const campaign = new InlineCampaign(inline, files, searched, coverage, outerProperty)
       return yield* jobChannel
         ? serveRuns(jobChannel, campaign.earlyRuns)
         : campaign.run(jobSettings)

@@ -6,30 +6,23 @@
  * scenario. Without evidence either way, it is replayed tentatively and counts only if it
  * reproduces.
  */
-import { existsSync, realpathSync } from 'node:fs'
-import { dirname, join, relative, resolve, sep } from 'node:path'
-import {
-  corpusSubfolder,
-  readCorpus,
-  type SavedFailure,
-  type UnreadableFile,
-} from '../../platform/corpus/corpus.ts'
-import { formatTestCommand, readDebuggedFailure } from '../../platform/corpus/inline-failure.ts'
-import {
-  findScenarioFile,
-  formatPath,
-  isFolder,
-  projectFolder,
-} from '../../platform/corpus/project.ts'
+
+import { realpathSync } from 'node:fs'
+import { dirname, relative, sep } from 'node:path'
+import { corpusSubfolder, readCorpus, type UnreadableFile } from '../../platform/corpus/corpus.ts'
+import { listCorpora, listProjectRoots } from '../../platform/corpus/corpus-folders.ts'
+import { formatTestCommand } from '../../platform/corpus/inline-failure.ts'
+import type { NamedFailure } from '../../platform/corpus/named-replay.ts'
+import { findScenarioFile, isFolder, projectFolder } from '../../platform/corpus/project.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { findExportedScenarios } from './exported-scenarios.ts'
 import { readDefinition, type ScenarioLocation } from './scenario-file.ts'
 
 /** A saved failure that belongs, or may belong, to the scenario under test. */
-export interface SelectedFailure extends SavedFailure {
+export interface SelectedFailure extends NamedFailure {
   /** False if the failure may belong to another scenario and is replayed tentatively. */
   readonly isCertain: boolean
-  /** Set if the environment names it, for a debugger. */
+  /** Set if the environment names it. It is then the only one. */
   readonly isRequested?: true
   /** Whether the scenario file that it names has gone. */
   readonly isOrphaned: boolean
@@ -56,18 +49,13 @@ export function selectSavedFailures(
 ): Selection {
   const saved: SelectedFailure[] = []
   const unreadable: UnreadableFile[] = []
-  const requested = readDebuggedFailure()
-  if (requested)
-    saved.push({
-      path: 'a token',
-      ...requested,
-      isCertain: false,
-      isRequested: true,
-      isOrphaned: false,
-      declared: location.declared,
-    })
+  const { call, declared } = location
+  if (call?.request) {
+    saved.push({ ...call.request, isCertain: true, isRequested: true, isOrphaned: false, declared })
+    return { saved, unreadable }
+  }
   if (corpus === false) return { saved, unreadable }
-  const allRoots = listProjectRoots(location)
+  const allRoots = listProjectRoots([...location.paths, ...(location.test ? [location.test] : [])])
   const loaded = findExportedScenarios()
   const { file: fileOption } = location
   // The files that the user's `file` option resolves to, from each project root.
@@ -91,22 +79,30 @@ export function selectSavedFailures(
     return isInline && (ownPaths.length > 0 || (title !== null && title !== scenario.title))
   }
 
-  for (const [folder, roots] of listCorpora(allRoots, corpus)) {
+  const corpora = listCorpora(allRoots, corpus)
+  if (call && corpus === undefined && isFolder(call.ownCorpus)) corpora.set(call.ownCorpus, [])
+  for (const [folder, roots] of corpora) {
     const ownName = roots.includes(realpathSync(projectFolder())) ? location.name : null
     const classify = (name: string) => {
       const paths = roots.flatMap((root) => findScenarioFile(root, name) ?? [])
       const own = paths.find((path) => ownPaths.includes(path))
-      const isCertain = own !== undefined || name === ownName
+      const isCertain = own !== undefined || name === ownName || name === call?.name
       const path = own ?? paths[0]
       return { path, isCertain, isSelected: isCertain || path === undefined || !isForeign(path) }
     }
     const contents = readCorpus(folder)
     for (const entry of contents.saved) {
       const { path, isCertain, isSelected } = classify(entry.failure.scenario)
-      // Inline tests have no scenario file.
-      const isOrphaned = path === undefined && formatTestCommand(entry.failure, '') === null
-      const declared = loaded.get(path ?? '') ?? location.declared
-      if (isSelected) saved.push({ ...entry, isCertain, isOrphaned, declared })
+      const isOfTest = formatTestCommand(entry.failure, '') !== null
+      if (isOfTest && !isCertain && !call?.mayInherit(entry.failure)) continue
+      const isOrphaned = path === undefined && !isOfTest
+      if (isSelected)
+        saved.push({
+          ...entry,
+          isCertain,
+          isOrphaned,
+          declared: loaded.get(path ?? '') ?? declared,
+        })
     }
     // An unreadable file can be attributed only by its folder, and may not be a saved failure at
     // all.
@@ -114,43 +110,11 @@ export function selectSavedFailures(
       const { path, isSelected } = classify(
         relative(folder, dirname(entry.path)).split(sep).join('/'),
       )
-      const isInOwnFolder =
-        ownName !== null && dirname(entry.path) === corpusSubfolder(folder, ownName)
+      const isInOwnFolder = [ownName, call?.name].some(
+        (name) => name && dirname(entry.path) === corpusSubfolder(folder, name),
+      )
       if (isInOwnFolder || (isSelected && path !== undefined)) unreadable.push(entry)
     }
   }
   return { saved, unreadable }
-}
-
-/** The corpus folders to read, each with the folders from which its scenario names are resolved. */
-function listCorpora(roots: readonly string[], corpus: string | undefined): Map<string, string[]> {
-  if (corpus !== undefined && existsSync(corpus)) return new Map([[corpus, [...roots]]])
-  const corpora = new Map<string, string[]>()
-  for (const root of roots) {
-    const folder = resolve(root, corpus ?? 'corpus')
-    if (isFolder(folder)) corpora.set(formatPath(folder) || '.', [root])
-  }
-  return corpora
-}
-
-/**
- * The folders in which `lightcone run` may have saved a failure of the scenario. In a monorepo, or
- * with `vitest --root`, the working directory of the test is not the only one.
- */
-function listProjectRoots({ paths, test }: ScenarioLocation): string[] {
-  const files = [...paths, ...(test === undefined ? [] : [test])]
-  const folders = [projectFolder(), ...files.flatMap((path) => listAncestors(dirname(path)))]
-  return [...new Set(folders.filter(isFolder).map((folder) => realpathSync(folder)))]
-}
-
-/** A folder and its ancestors, up to the outermost with a package.json within its repository. */
-function listAncestors(start: string): string[] {
-  const ancestors: string[] = []
-  let count = 1
-  for (let folder = start; folder !== ancestors.at(-1); folder = dirname(folder)) {
-    ancestors.push(folder)
-    if (existsSync(join(folder, '.git'))) return ancestors
-    if (existsSync(join(folder, 'package.json'))) count = ancestors.length
-  }
-  return ancestors.slice(0, count)
 }

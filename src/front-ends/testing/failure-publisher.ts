@@ -2,8 +2,8 @@
 // found, then shrunk, and then published: saved again, written as a page, and returned as text. All of
 // that passes one filter for credentials. A front end chooses the sentences and adds its commands.
 
-import { mkdirSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Explanation } from '../../failures/explain/explain.ts'
 import {
@@ -18,6 +18,8 @@ import type { RunCache } from '../../failures/shrink/run-cache.ts'
 import { attemptTrial, restrictToProperty } from '../../failures/trials/trial-runner.ts'
 import { digest } from '../../platform/compiler/files.ts'
 import { writeFileAtomically } from '../../platform/corpus/atomic-write.ts'
+import { usesNodeTest } from '../../platform/corpus/current-test.ts'
+import { parseTestFileName } from '../../platform/corpus/inline-failure.ts'
 import { getReportFolder } from '../../platform/corpus/project.ts'
 import { findStorageProblem } from '../../platform/corpus/read-back.ts'
 import { UnshrunkFailure } from '../../platform/corpus/unshrunk-failure.ts'
@@ -36,12 +38,10 @@ import { listLoadedFiles } from './exported-scenarios.ts'
 import { LoopLimit } from './loop-limit.ts'
 import { announceFailure, createProgressPrinter } from './shrinking-progress.ts'
 
-/** A failure's corpus file, and whether it was newly created. */
-export interface SavedFile {
+interface SavedFile {
   readonly path: string
-  readonly isNew: boolean
-  /** The scenario's file, if the command line would not find it by the saved name. */
-  readonly scenarioFile?: string
+  /** See `writeStub`. */
+  readonly stub: string | undefined
 }
 
 /** The defaults are those of a scenario's test. */
@@ -58,14 +58,14 @@ interface Page {
   readonly notLive?: string
 }
 
-interface Publication {
+export interface Publication {
   readonly paragraphs: string[]
   readonly saved: SavedFile | undefined
   /** Says why the failure was not saved, or has no token. */
   readonly problems: string[]
   /** False if no file or token would repeat it. */
   readonly isStorable: boolean
-  /** The line that links to the page, or says why there is none. */
+  /** The URL of the page, or a sentence that says why there is none. */
   readonly link: string
 }
 
@@ -77,6 +77,18 @@ const omittedPageNote = `No page is written under CI. For one, repeat the failur
 function mayWritePage(): boolean {
   const { CI = '', [pageVariable]: request } = process.env
   return ['', '0', 'false'].includes(CI.toLowerCase()) || request === '1'
+}
+
+/**
+ * `node --test` takes the folder that is named after a test file for a test, and fails unless it can
+ * load it. Returns the path of the module that it then loads.
+ */
+function writeStub(savedPath: string, { scenario, testRunner }: FailureRecord): string | undefined {
+  if (testRunner !== 'node' || !usesNodeTest() || parseTestFileName(scenario) === null)
+    return undefined
+  const path = `${dirname(dirname(savedPath))}/index.js`
+  writeFileSync(path, '// `node --test` takes this folder for a test, and needs a module in it.\n')
+  return path
 }
 
 export class FailurePublisher {
@@ -183,11 +195,9 @@ export class FailurePublisher {
     const problem = this.findStorageProblem(record)
     if (problem !== null) return reportProblem(problem, false)
     try {
-      return {
-        saved: unshrunk?.replace(this.addScheduleAndSteps(record)),
-        problems: [],
-        isStorable: true,
-      }
+      const path = unshrunk?.replace(this.addScheduleAndSteps(record)).path
+      const saved = path === undefined ? undefined : { path, stub: writeStub(path, record) }
+      return { saved, problems: [], isStorable: true }
     } catch (error) {
       return reportProblem(getErrorMessage(error), true)
     }
@@ -204,7 +214,7 @@ export class FailurePublisher {
       name = record.scenario,
       key = `${scenario.title} ${property} ${hash}`,
       userFiles = [],
-      notLive = 'A test wrote it. For a page with the code, run its replay command with --report.',
+      notLive = 'A test wrote it. For a page with the code, pass its token to lightcone replay with --report.',
     } = page
     try {
       const { plan, violation } = explanation
@@ -225,7 +235,7 @@ export class FailurePublisher {
       const path = join(folder, `${basename(name)}-${digest(key)}.html`)
       mkdirSync(folder, { recursive: true })
       writeFileAtomically(path, html, 'the page', { isShared: true })
-      return `Trace viewer: ${pathToFileURL(path)}`
+      return pathToFileURL(path).href
     } catch (error) {
       return `No report was written: ${getErrorMessage(error)}`
     }

@@ -1,6 +1,8 @@
 // The public exports of `lightcone/fast-check`.
 
+import { observeMocha } from '../../platform/corpus/current-test.ts'
 import { observeModuleReads } from '../../platform/corpus/region/module-reads.ts'
+import { watchForSkippedReplay } from './test-file-end.ts'
 
 export { check } from './fast-check/check.ts'
 export type { CheckOptions } from './fast-check/check-options.ts'
@@ -21,3 +23,5 @@ export { drawnFaults, type PlanConstraints, plans } from './fast-check/plans.ts'
 export { seeds } from './fast-check/seeds.ts'
 
 observeModuleReads()
+observeMocha()
+watchForSkippedReplay()

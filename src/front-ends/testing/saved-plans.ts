@@ -1,24 +1,14 @@
 // Replays saved failures in tests. Each has a plan (the run's inputs), and they are kept in a
 // folder called the corpus.
 
-import { RegressionSearch } from '../../failures/regression/regression-search.ts'
 import { hasProperty } from '../../failures/replay/adapt-failure.ts'
 import type { FailureRecord } from '../../failures/replay/failure-record.ts'
 import type { CheckedFailure } from '../../platform/corpus/checked-failure.ts'
-import { formatPath } from '../../platform/corpus/project.ts'
+import { formatFailureName } from '../../platform/corpus/named-replay.ts'
 import { withRegion } from '../../platform/corpus/region/region.ts'
-import type { ReplayRegion } from '../../platform/corpus/region/test-replay.ts'
-import {
-  checkSavedFailure,
-  hasFittingPlan,
-  unfitAdvice,
-} from '../../platform/corpus/replay-saved.ts'
-import { describeSkippedFault } from '../../platform/corpus/skipped-fault.ts'
-import { describeStaleFailure } from '../../platform/corpus/stale-failure.ts'
-import { checkTentatively } from '../../platform/corpus/tentative-replay.ts'
-import { toOperand } from '../../platform/shell-command.ts'
+import type { FailureToReplay } from '../../platform/corpus/replay-notes.ts'
+import { createReplayError, replaySavedFailures } from '../../platform/corpus/replay-selected.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
-import { UsageError } from '../../simulator/kernel/errors.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import {
@@ -27,40 +17,13 @@ import {
 } from '../../simulator/simulation/scenario/swarm.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { type SelectedFailure, selectSavedFailures } from './corpus-selection.ts'
-import type { SavedFile } from './failure-publisher.ts'
-import { getPropertyOutcome, type PropertyOutcome } from './property-under-test.ts'
+import { getPropertyOutcome } from './property-under-test.ts'
 import { reportDiagnostics } from './report-diagnostics.ts'
 import type { ScenarioLocation } from './scenario-file.ts'
 
-/** The result of replaying a saved failure. */
-export interface ReplayedPlan extends ReplayRegion {
+/** The replay of a saved failure. */
+export interface ReplayedPlan extends Pick<CheckedFailure, 'region'> {
   readonly run: Run
-  /** The property that was checked. It is another one if the saved one has gone. */
-  readonly property: string
-  /** Whether the property held in the replay. */
-  readonly finding: PropertyOutcome
-  /** Says which run fails, unless both the shrunk plan and the original do. */
-  readonly note: string | null
-  /** If it passes without reaching the saved situation, a clause that says what is missing. */
-  readonly stale?: string
-  /** If it passes without a fault that the scenario cannot have, a clause that says why not. */
-  readonly skipped?: string
-}
-
-/**
- * Replays a saved failure and, given a search, the runs near it.
- * @throws UsageError if its plan no longer fits the scenario.
- */
-export function replaySavedFailure(
-  scenario: Scenario,
-  saved: FailureRecord,
-  search: RegressionSearch | null = null,
-): ReplayedPlan {
-  return toReplayedPlan(checkSavedFailure(scenario, saved, search))
-}
-
-function toReplayedPlan({ result, ...rest }: CheckedFailure): ReplayedPlan {
-  return { run: result.run, finding: getPropertyOutcome(result.run), ...rest }
 }
 
 /**
@@ -69,7 +32,6 @@ function toReplayedPlan({ result, ...rest }: CheckedFailure): ReplayedPlan {
  */
 type FailingSavedFailure =
   | (ReplayedPlan & {
-      readonly saved: SavedFile
       readonly found: string
       readonly selected: SelectedFailure
     })
@@ -88,39 +50,27 @@ export function findFailingSavedFailure(
   failsTest: (replayed: ReplayedPlan) => boolean = () => true,
 ): FailingSavedFailure | null {
   const { saved, unreadable } = selectSavedFailures(scenario, location, corpus)
-  const search = new RegressionSearch(scenario, {
-    failureCount: saved.filter(({ isCertain }) => isCertain).length,
-  })
+  const failures = saved
+    .filter((selected) => concernsTest(scenario, selected))
+    .map((selected) => ({ ...selected, role: getRole(selected) }))
   const diagnostics: Diagnostic[] = []
-  for (const selected of saved) {
+  for (const replayed of replaySavedFailures(scenario, failures)) {
+    if (replayed.status === 'foreign') continue
+    if (replayed.status !== 'replayed') return { message: createReplayError(replayed).message }
+    const { selected, region, property } = replayed
     const { path, failure, isCertain } = selected
-    if (contradictsFixedParameters(scenario, failure.plan)) continue
-    let replayed: ReplayedPlan | null
-    try {
-      replayed = replaySelected(scenario, selected, search)
-    } catch (error) {
-      if (!(error instanceof UsageError)) throw error
-      const advice = hasFittingPlan(scenario, failure) ? '' : `\n${unfitAdvice}`
-      return { message: `The saved failure ${path} cannot be replayed: ${error.message}${advice}` }
-    }
-    if (replayed?.stale) diagnostics.push(describeStaleFailure(path, replayed.stale))
-    if (replayed?.skipped) diagnostics.push(describeSkippedFault(path, replayed.skipped))
-    if (replayed === null || replayed.finding === 'upheld') continue
-    if (!withRegion(replayed.region, () => failsTest(replayed))) continue
-    if (replayed.finding === 'undecided')
-      return { message: formatUndecided(`The saved failure ${path}`) }
-    const caveat =
-      isCertain || selected.isRequested
-        ? ''
-        : ` It was saved for '${failure.scenario}'. If that is another scenario, pass { corpus: false } or another corpus.`
+    if (isExpectedIn(scenario, failure.plan, property)) continue
+    diagnostics.push(...replayed.diagnostics)
+    const { run } = replayed.result
+    const finding = getPropertyOutcome(run)
+    if (finding === 'upheld' || !withRegion(region, () => failsTest({ run }))) continue
+    if (finding === 'undecided')
+      return { message: formatUndecided(`The ${formatFailureName(selected)}`) }
+    const caveat = isCertain
+      ? ''
+      : ` It was saved for '${failure.scenario}'. If that is another scenario, pass { corpus: false } or another corpus.`
     const note = replayed.note === null ? '' : ` ${replayed.note}`
-    const found = `It is a failure that was saved before, as ${path}.${caveat}${note}`
-    return {
-      ...replayed,
-      found,
-      selected,
-      saved: { path, isNew: false, ...getScenarioFileHint(failure, location) },
-    }
+    return { ...replayed, run, found: `${formatSavedOrigin(path)}${caveat}${note}`, selected }
   }
   if (diagnostics.length > 0) reportDiagnostics(scenario, diagnostics)
   const [broken] = unreadable
@@ -130,22 +80,20 @@ export function findFailingSavedFailure(
   }
 }
 
-/**
- * Returns `null` if the failure does not concern this test.
- * @throws UsageError if it belongs to this scenario, but its plan does not fit.
- */
-function replaySelected(
+function concernsTest(
   scenario: Scenario,
-  { failure, isCertain, isOrphaned, declared }: SelectedFailure,
-  search: RegressionSearch,
-): ReplayedPlan | null {
+  { failure, isCertain, isRequested, isOrphaned, declared }: SelectedFailure,
+): boolean {
+  if (isRequested) return !failure.failsAssertion
+  if (contradictsFixedParameters(scenario, failure.plan)) return false
   const hasLostProperty = (isCertain || isOrphaned) && !hasProperty(declared, failure)
-  if (!isUnderTest(scenario, failure) && !hasLostProperty) return null
-  const checked = isCertain
-    ? checkSavedFailure(scenario, failure, search)
-    : checkTentatively(scenario, failure, isOrphaned ? search : null)
-  if (checked === null || isExpectedIn(scenario, failure.plan, checked.property)) return null
-  return toReplayedPlan(checked)
+  return hasLostProperty || isUnderTest(scenario, failure)
+}
+
+function getRole({ isCertain, isRequested, isOrphaned }: SelectedFailure): FailureToReplay['role'] {
+  if (isRequested) return 'requested'
+  if (isCertain) return 'own'
+  return isOrphaned ? 'orphaned' : 'uncertain'
 }
 
 function isUnderTest(scenario: Scenario, { plan, property }: FailureRecord): boolean {
@@ -155,14 +103,9 @@ function isUnderTest(scenario: Scenario, { plan, property }: FailureRecord): boo
   )
 }
 
-/** The replay command needs the scenario's file if the saved name does not resolve from here. */
-function getScenarioFileHint(
-  { scenario }: FailureRecord,
-  { name, paths: [path] }: ScenarioLocation,
-) {
-  return scenario === name || path === undefined
-    ? {}
-    : { scenarioFile: toOperand(formatPath(path)) }
+/** @param path `undefined` for a token. */
+export function formatSavedOrigin(path: string | undefined): string {
+  return path ? `It is a failure that was saved before, as ${path}.` : 'The given token fails.'
 }
 
 export function formatUndecided(subject: string): string {

@@ -1,5 +1,7 @@
 import { readFileSync, realpathSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import type { FailureRecord } from '../../failures/replay/failure-record.ts'
+import type { NamedFailure } from '../../platform/corpus/named-replay.ts'
 import {
   getNameWithin,
   getScenarioName,
@@ -27,6 +29,13 @@ export interface ScenarioLocation extends ScenarioHints {
   readonly paths: readonly string[]
   /** The scenario with all its properties, of which a test may check only one. */
   readonly declared: Scenario
+  /** The call that tests it; see `ScenarioCall`. */
+  readonly call?: {
+    readonly name: string
+    readonly ownCorpus: string
+    readonly request: NamedFailure | null
+    mayInherit(failure: FailureRecord): boolean
+  }
 }
 
 /**

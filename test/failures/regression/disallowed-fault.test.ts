@@ -19,9 +19,9 @@ import { expect, test } from 'vitest'
 import programs from '../../../scenarios/maelstrom/bugs/a-broadcast-is-sent-once.ts'
 import { createFailureRecord } from '../../../src/failures/recording/create-failure-record.ts'
 import { findDisallowedFault } from '../../../src/failures/regression/disallowed-fault.ts'
-import { replaySaved } from '../../../src/platform/corpus/replay-saved.ts'
 import { planOf } from '../../../src/simulator/simulation/scenario/plan.ts'
 import { createCorpus } from '../../front-ends/testing/temporary-corpus.ts'
+import { replaySaved } from '../../platform/corpus/replay-one.ts'
 import { catchFailure } from '../../real-code/inline/run-once.ts'
 import { forgetfulVoters } from '../shrink/forgetful-voters.ts'
 
@@ -83,7 +83,7 @@ test.for<[string, (sim: Sim) => unknown, SimulatedOptions, SimulatedOptions]>([
     const { corpus, readPlans } = createCorpus()
     const fail = async (options: SimulatedOptions) =>
       (await catchFailure(simulated({ corpus, title: 'saved', ...options }, body))).message
-    expect(await fail(before)).toContain('Saved as')
+    expect(await fail(before)).toContain('Keep:   commit')
     const plans = readPlans()
     const unchanged = await fail(before)
     expect(unchanged).toContain('still fails')

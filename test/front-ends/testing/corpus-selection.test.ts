@@ -69,10 +69,7 @@ describe('a saved failure is replayed', () => {
     const scenario = await load(root, file)
     expectPass(scenario)
     save(join(root, from), name)
-    expectFailure(
-      scenario,
-      /saved before, as [^\n]*json\.\n[\s\S]* replay "[^"]*json" "[^"]*rare\.m?ts"$/,
-    )
+    expectFailure(scenario, /saved before, as [^\n]*json\.\n[\s\S]*\nReplay: /)
     expectFailure({ ...scenario, events: 1_000 }, 'saved before')
     expect(() => check(scenario, { runs: 1, assert: (run) => run.verdict === 'passed' })).toThrow(
       'saved before',

@@ -9,19 +9,19 @@ import {
   removeFailure,
   type SavedFailure,
 } from '../../../platform/corpus/corpus.ts'
+import { assertionNote, unfitAdvice } from '../../../platform/corpus/replay-saved.ts'
 import {
-  assertionNote,
   createInconclusiveOutcome,
   hasExpectedOutcome,
   isInconclusive,
   type SavedOutcome,
-  unfitAdvice,
-} from '../../../platform/corpus/replay-saved.ts'
-import { replaySavedFailures } from '../../../platform/runner/campaign/saved-failures.ts'
+} from '../../../platform/corpus/saved-outcome.ts'
+import { replayInThreads } from '../../../platform/runner/campaign/saved-failures.ts'
 import {
   describeAmbiguousName,
   findSingleScenarioFile,
   hasScenarioFile,
+  resolveSavedName,
   type ScenarioFile,
 } from '../../../platform/runner/loader/scenario-files.ts'
 import { loadScenario } from '../../../platform/runner/loader/scenario-loader.ts'
@@ -131,7 +131,7 @@ async function replayCorpus(
   { stall }: CorpusCommandOptions,
   checksAllProperties = false,
 ): Promise<Row[]> {
-  const byScenario = groupBy(saved, ({ failure }) => failure.scenario)
+  const byScenario = groupBy(saved, ({ path, failure }) => resolveSavedName(path, failure.scenario))
   const rows: Row[] = []
   for (const [name, entries] of byScenario) {
     const outcomes = await replayScenarioFailures(
@@ -186,9 +186,9 @@ async function replayScenarioFailures(
     return failAll('unfit', error)
   }
   try {
-    return await replaySavedFailures(
+    return await replayInThreads(
       { file, scenario: await loadScenario(file) },
-      saved,
+      saved.map((entry) => ({ ...entry, role: 'own' })),
       stallTimeoutMs,
       checksAllProperties,
     )

@@ -8,7 +8,10 @@ import { formatTestCommand } from '../../../platform/corpus/inline-failure.ts'
 import { isFile } from '../../../platform/corpus/project.ts'
 import { readTextFile } from '../../../platform/corpus/text-file.ts'
 import { isToken, parseToken } from '../../../platform/corpus/token.ts'
-import { findScenarioFiles } from '../../../platform/runner/loader/scenario-files.ts'
+import {
+  findScenarioFiles,
+  resolveSavedName,
+} from '../../../platform/runner/loader/scenario-files.ts'
 import {
   type LoadedScenario,
   loadScenario,
@@ -43,7 +46,7 @@ function refuseInlineFailure(failure: FailureRecord, argument: string): FailureR
   const command = formatTestCommand(failure, argument)
   if (command === null) return failure
   throw new UsageError(
-    `${isToken(argument) ? 'The token' : argument} is a failure of an inline test, which only its test runner can load. To replay and explain it:\n  ${command}`,
+    `${isToken(argument) ? 'The token' : argument} is a failure of an inline test or of a scenario inside a test, which only its test runner can load. To replay and explain it:\n  ${command}`,
   )
 }
 
@@ -119,7 +122,9 @@ export async function selectRun(
     throw new UsageError(
       'Expected a saved failure or --param, got both; a saved failure contains its parameters.',
     )
-  return { ...(await findScenario(failure.scenario, args)), seed: null, failure, stall }
+  const isNamedByFile = args.length === 0 && !isToken(name)
+  const scenario = isNamedByFile ? resolveSavedName(name, failure.scenario) : failure.scenario
+  return { ...(await findScenario(scenario, args)), seed: null, failure, stall }
 }
 
 async function selectPlannedRun(

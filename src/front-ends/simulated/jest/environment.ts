@@ -6,7 +6,12 @@ import { basename, dirname } from 'node:path'
 import timerPromises from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { libraryRequire } from '../../../platform/compiler/files.ts'
-import { type CurrentTest, setTestFinder } from '../../../platform/corpus/current-test.ts'
+import {
+  type CurrentTest,
+  callCounts,
+  nameTest,
+  setTestFinder,
+} from '../../../platform/corpus/current-test.ts'
 import { observeModuleReads } from '../../../platform/corpus/region/module-reads.ts'
 import { realms } from '../../../platform/corpus/region/region.ts'
 import {
@@ -25,22 +30,15 @@ import {
   leaveHermeticMode,
 } from '../../../real-code/inline/real-sockets/hermetic-mode.ts'
 import { plainRunner } from '../../../real-code/inline/run/test-runner.ts'
+import { requireRequestTaken } from '../../testing/test-file-end.ts'
 import { bridgeName } from '../checks/assertion-coverage.ts'
 import { installGlobals } from '../globals/install.ts'
-import { watchTestFile } from '../saved/test-file-end.ts'
 import { AssertionCount } from '../vitest/assertion-count.ts'
 import { fakeTimerAdvice } from '../vitest/fake-timers.ts'
 import { countAssertions } from '../vitest/vitest-state.ts'
 import { exportCondition, loaderKey } from './entry-loader.ts'
 import { observeJestExpect } from './expect-calls.ts'
-import {
-  type CallName,
-  type DeclaredTest,
-  formatCallTitle,
-  jestFile,
-  locateAmongSameTitles,
-  setJestFile,
-} from './jest-state.ts'
+import { type DeclaredTest, setJestFile } from './jest-state.ts'
 import { type CircusEvent, RunningJestTests } from './running-tests.ts'
 import { type Sandbox, shareBuiltInTypes, wrapSandbox } from './sandbox.ts'
 
@@ -68,6 +66,7 @@ interface Block {
   readonly children?: readonly Block[]
   readonly concurrent?: boolean
   readonly failing?: boolean
+  readonly invocations?: number
   readonly status?: string | null
   readonly errors?: unknown[]
 }
@@ -115,10 +114,8 @@ export default class LightconeEnvironment extends BaseEnvironment {
   readonly #scope: FileScope
   #test: Block | undefined
   #tests: readonly Block[] = []
-  #callCount = 0
   readonly #fileChecks: ((tests: readonly DeclaredTest[]) => void)[] = []
   readonly #testChecks: (() => void)[] = []
-  readonly #callers = new Set<Block>()
   readonly #runningTests = new RunningJestTests()
 
   constructor(config: JestConfig, context: { readonly testPath: string }) {
@@ -170,11 +167,9 @@ export default class LightconeEnvironment extends BaseEnvironment {
         (Object(sandboxRequire('node:module')).createRequire?.(this.#file) ?? libraryRequire).cache,
       countAssertions,
       beginAssertionCount: (run, test) => new AssertionCount(run, test),
-      nameCurrentCall: () => this.#nameCurrentCall(),
       listRunningTests: () => this.#runningTests.list(),
       wrapGlobals: () => wrapSandbox(sandbox),
     })
-    watchTestFile(jestFile!)
     setTestFinder(() => this.#describeCurrentTest())
   }
 
@@ -197,6 +192,7 @@ export default class LightconeEnvironment extends BaseEnvironment {
       try {
         const tests = this.#tests.map((each) => this.#describeTest(each))
         for (const check of this.#fileChecks) check(tests)
+        requireRequestTaken(this, [this.#file])
       } catch (error) {
         unhandledErrors.push(error)
         // Jest fails a file whose tests were all skipped, but does not print its error.
@@ -205,7 +201,6 @@ export default class LightconeEnvironment extends BaseEnvironment {
     if (name === 'test_done' && test === this.#test) this.#checkTest(test!)
     if (name !== 'test_start' && name !== 'test_done') return
     this.#test = name === 'test_start' ? test : undefined
-    this.#callCount = 0
   }
 
   override async teardown(): Promise<void> {
@@ -232,29 +227,19 @@ export default class LightconeEnvironment extends BaseEnvironment {
       name: test.name,
       title: getTitle(test),
       hasPassed: test.status === 'done' && test.errors?.length === 0 && !test.failing,
-      hasCalled: test.concurrent === true || this.#callers.has(test),
+      hasCalled: test.concurrent === true || callCounts.has(test),
     }
   }
 
+  /** Gives the same titles as under vitest, so that saved failures serve both. */
   #describeCurrentTest(): CurrentTest {
     const test = this.#test?.concurrent ? undefined : this.#test
     return {
       runner: 'jest',
       file: this.#file,
-      name: test?.name,
-      title: test && getTitle(test),
-      titles: this.#tests.map(getTitle),
+      ...nameTest(test, this.#tests, getTitle),
       fileRun: this,
+      attempt: `${test?.invocations}`,
     }
-  }
-
-  /** Gives the same titles as under vitest, so that saved failures serve both. */
-  #nameCurrentCall(): CallName | null {
-    const test = this.#test
-    if (test === undefined || test.concurrent) return null
-    this.#callers.add(test)
-    const title = formatCallTitle(getTitle(test), ++this.#callCount)
-    const sameTitle = locateAmongSameTitles(test, this.#tests, getTitle)
-    return { file: this.#file, name: test.name, title, sameTitle }
   }
 }

@@ -10,6 +10,7 @@ import { RunCache } from '../../../failures/shrink/run-cache.ts'
 import { shortenRunawayLoop } from '../../../failures/shrink/runaway-loop.ts'
 import { supportsSteps } from '../../../failures/trials/silence.ts'
 import { restrictToProperty } from '../../../failures/trials/trial-runner.ts'
+import type { SearchOptions } from '../../../platform/corpus/token.ts'
 import type { CredentialFilter } from '../../../platform/credentials/credential-filter.ts'
 import { copyError, isError } from '../../../platform/credentials/data-texts.ts'
 import { formatExplanationHints } from '../../../platform/runner/reports/budgeted-explanation.ts'
@@ -46,17 +47,18 @@ import { addHiddenValuesNote } from '../../../simulator/trace/credentials.ts'
 import { conformanceErrorName, findings } from '../../../simulator/trace/violation-text.ts'
 import type { ReportOptions } from '../../testing/failure-options.ts'
 import { FailurePublisher } from '../../testing/failure-publisher.ts'
+import { formatEnding } from '../../testing/report-ending.ts'
 import { getSuiteNotes } from '../checks/test-observations.ts'
-import { findOverrun, type Overrun } from '../checks/time-limit.ts'
+import type { Overrun } from '../checks/time-limit.ts'
+import { findOverrun } from '../checks/time-limit.ts'
 import { type OuterProperty, unsavedNote } from '../generated/outer-property.ts'
 import type { InlineScenario } from '../inline-scenario.ts'
 import { jestFile } from '../jest/jest-state.ts'
 import { describeFailingFaults, type FailingTrial } from '../known/failing-faults.ts'
 import type { FailureFiles } from '../saved/failure-files.ts'
-import { formatReplayAdvice } from '../saved/replay-advice.ts'
 import { describeLongerWait } from './longer-wait.ts'
 import { selectOutput } from './output-selection.ts'
-import { addMethods, formatStepAdvice } from './step-advice.ts'
+import { addMethods } from './step-advice.ts'
 
 /** Keeps the report of a stack overflow short. */
 const printedFramesMax = 100
@@ -71,11 +73,13 @@ interface FoundFailure {
   readonly origin: string
   /** Whether to save it in the corpus. */
   readonly shouldSave: boolean
+  /** Whether the option `save` would keep it. */
+  readonly offersSaving: boolean
   /** Whether its plan is reported without further shrinking. */
   readonly keepsPlan: boolean | undefined
-  /** The options of the test's search, as source code; `null` if the report needs no token. */
-  readonly searchOptions: string | null
-  readonly options: ReportOptions
+  /** The options with which the test finds it again; `null` if its plan does not repeat it. */
+  readonly search: SearchOptions | null
+  readonly options: ReportOptions & { readonly save?: boolean }
   readonly outerProperty: OuterProperty | undefined
   /** With `keepGoing`: the systematic runs with this failure, once all have run. */
   readonly failingTrials: readonly FailingTrial[] | undefined
@@ -217,7 +221,7 @@ function createError(
   const { run, origin, shouldSave, options, outerProperty, overrun, publisher } = failure
   const { scenario, explanation } = failure
   const { filter } = publisher
-  const { budget, full = false } = options
+  const { full = false } = options
   const { property } = run.violations[0]!
   const [recording, testRun] = inline.captureRun(() => recordRun(scenario, explanation.plan))
   const { state, control, fakes } = testRun
@@ -285,28 +289,21 @@ function createError(
     ...details,
     faultList || '',
   ]
-  const { paragraphs, saved, problems, isStorable, link } = publisher.publish(record, page, prose)
+  const { paragraphs, ...publication } = publisher.publish(record, page, prose)
   printOutput(full ? state.output : selectOutput(state.output!, explanation, isSuite), filter)
-  const replayAdvice = formatReplayAdvice(record, {
-    scenario,
-    seed: run.plan.seed,
-    searchOptions: isStorable ? failure.searchOptions : null,
-    hasTitle: files.hasTitle,
-    savedPath: saved?.path,
-  })
   const notes = [
     ...filter.hide([...describeLikelyCauses(scenario, run), ...fakes.usage.advice]),
     ...formatExplanationHints(explanation, options, 'options'),
     ...(shouldSave && outerProperty ? [unsavedNote] : []),
-    ...problems,
-    ...replayAdvice,
-    formatStepAdvice(located, {
-      files,
-      explanation,
-      replayAdvice,
-      isRepeatable: budget === undefined && failingTrials === undefined,
+    formatEnding(record, {
+      ...publication,
+      isStorable: publication.isStorable && failure.search !== null,
+      scenario,
+      call: files,
+      located,
+      search: failure.search ?? {},
+      offersSaving: failure.offersSaving && options.save !== true,
     }),
-    link,
   ]
   const finding = findings.get(Object(state.failure?.error))
   const isRepeated = finding !== undefined && overview.steps.length > stepsPerScreen

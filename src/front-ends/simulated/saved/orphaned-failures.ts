@@ -6,18 +6,26 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { basename, dirname, extname, join, resolve } from 'node:path'
+import type { FailureRecord } from '../../../failures/replay/failure-record.ts'
 import { readCorpus, type SavedFailure } from '../../../platform/corpus/corpus.ts'
-import { findCurrentTest } from '../../../platform/corpus/current-test.ts'
+import { findCurrentTest, formatCallTitle } from '../../../platform/corpus/current-test.ts'
 import { defaultCorpusName, parseTestFileName } from '../../../platform/corpus/inline-failure.ts'
 import { formatPath, getNameWithin, projectFolder } from '../../../platform/corpus/project.ts'
+import type { FailureToReplay } from '../../../platform/corpus/replay-notes.ts'
 import { quoteShellArgument, toOperand } from '../../../platform/shell-command.ts'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import type { Diagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import { editDistance } from '../../../simulator/kernel/nearest.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
-import { type DeclaredTest, formatCallTitle } from '../jest/jest-state.ts'
-import { type FailureFiles, formatFolderName } from './failure-files.ts'
-import { findPackage, listFiles, listSubfolders, ProjectFiles } from './project-files.ts'
+import {
+  findPackage,
+  listFiles,
+  listSubfolders,
+  ProjectFiles,
+} from '../../testing/project-files.ts'
+import { formatFolderName } from '../../testing/test-call.ts'
+import type { DeclaredTest } from '../jest/jest-state.ts'
+import type { FailureFiles } from './failure-files.ts'
 
 /** A test that has not run is taken to call `simulated` at most this often. */
 const callsPerTestMax = 100
@@ -44,7 +52,7 @@ export function findOrphanedFailures(file: FinishedFile): Diagnostic[] {
   const listProject = () => new ProjectFiles(projectFolder())
   return ignoreFileErrors(() =>
     listUnusedFolders(file, listProject).flatMap(({ folder, isFileGone }) => {
-      const { saved } = readCorpus(formatPath(folder))
+      const saved = readInlineFailures(folder)
       const isOrphaned =
         saved.length > 0 && (isFileGone || !mayHaveOwner(file, basename(folder), saved))
       return isOrphaned ? describeOrphans(file, folder, saved, isFileGone) : []
@@ -53,24 +61,42 @@ export function findOrphanedFailures(file: FinishedFile): Diagnostic[] {
 }
 
 /** For a test that is running: the failures that it may have saved under a former name or path. */
-export function listOrphansForTest(call: FailureFiles): SavedFailure[] {
+export function listOrphansForTest(call: FailureFiles): FailureToReplay[] {
   const { testFile: path } = call
   const current = findCurrentTest()
   const listProject = () =>
     getOrCreate(projects, current?.fileRun ?? process, () => new ProjectFiles(projectFolder()))
-  const isTitleGone = (folder: string, title: string | undefined) =>
-    current !== undefined &&
-    title !== undefined &&
-    formatFolderName(title) === basename(folder) &&
-    // A test's further calls are numbered.
-    ![title, title.replace(/ \(\d+\)$/, '')].some((it) => current.titles.includes(it))
+  const findRole = (folder: string, failure: FailureRecord): FailureToReplay['role'] | null => {
+    const { test, testTitle: title } = failure
+    if (current !== undefined && title !== undefined) {
+      // A test's further calls are numbered.
+      const isDeclared = [title, title.replace(/ \(\d+\)$/, '')].some((it) =>
+        current.titles.includes(it),
+      )
+      return isDeclared || formatFolderName(title) !== basename(folder) ? null : 'orphaned'
+    }
+    // The option `title` has named the folder, and another call may still pass it. The failure is
+    // tried unless its test is known to be another, but searched for only if that title seems gone.
+    const isOther =
+      test && test !== call.test.name && current?.titles.some((it) => it.endsWith(test))
+    if (isOther) return null
+    return listStringLiterals(path).some((it) => formatFolderName(it) === basename(folder))
+      ? 'uncertain'
+      : 'orphaned'
+  }
   return ignoreFileErrors(() =>
     listUnusedFolders({ path, calls: [call] }, listProject).flatMap(({ folder, isFileGone }) =>
-      readCorpus(formatPath(folder)).saved.filter(
-        ({ failure }) => isFileGone || isTitleGone(folder, failure.testTitle),
-      ),
+      readInlineFailures(folder).flatMap((saved) => {
+        const role = isFileGone ? 'orphaned' : findRole(folder, saved.failure)
+        return role === null ? [] : { ...saved, role }
+      }),
     ),
   )
+}
+
+/** The tests of scenarios find their own failures. */
+function readInlineFailures(folder: string): SavedFailure[] {
+  return readCorpus(formatPath(folder)).saved.filter(({ failure }) => !failure.testCall)
 }
 
 function ignoreFileErrors<Item>(list: () => Item[]): Item[] {
@@ -135,13 +161,10 @@ function listUnusedFolders(
 }
 
 /** Whether the file was rather renamed within its folder than moved to that of `call`. */
-function hasTestBeside(
-  corpus: string,
-  fileName: string,
-  { testName, title }: FailureFiles,
-): boolean {
+function hasTestBeside(corpus: string, fileName: string, { test, title }: FailureFiles): boolean {
   return listFiles(dirname(corpus)).some(
-    (path) => extname(path) === extname(fileName) && hasStringLiteral(path, testName ?? title),
+    (path) =>
+      extname(path) === extname(fileName) && listStringLiterals(path).includes(test.name ?? title),
   )
 }
 
@@ -162,7 +185,7 @@ function mayHaveOwner(
   return saved.some(({ failure: { test, testTitle } }) => {
     const isNamedAfterTest = testTitle !== undefined && formatFolderName(testTitle) === folderName
     // A renamed test may have kept its former name as the option `title`.
-    if (isNamedAfterTest) return !haveAllPassed && hasStringLiteral(path, testTitle)
+    if (isNamedAfterTest) return !haveAllPassed && listStringLiterals(path).includes(testTitle)
     return !haveAllPassed || idleTests.some(({ name }) => name === test)
   })
 }
@@ -173,9 +196,9 @@ function listFolderNames(title: string): string[] {
   )
 }
 
-function hasStringLiteral(path: string, text: string): boolean {
-  const source = readFileSync(path, 'utf8').replaceAll('\\', '')
-  return ["'", '"', '`'].some((quote) => source.includes(`${quote}${text}${quote}`))
+function listStringLiterals(path: string): string[] {
+  const literals = readFileSync(path, 'utf8').matchAll(/(['"`])((?:\\.|(?!\1)[^\\\n])*)\1/g)
+  return Array.from(literals, ([, , text]) => text!.replaceAll('\\', ''))
 }
 
 function describeOrphans(
@@ -219,8 +242,8 @@ function listSimilarTests(
   folder: string,
   saved: readonly SavedFailure[],
 ): FailureFiles[] {
-  const sameName = calls.filter(({ testName }) =>
-    saved.some(({ failure }) => testName !== undefined && failure.test === testName),
+  const sameName = calls.filter(({ test: { name } }) =>
+    saved.some(({ failure }) => name !== undefined && failure.test === name),
   )
   const getDistance = ({ name }: FailureFiles) => editDistance(basename(name), basename(folder))
   return [...(sameName.length > 0 ? sameName : calls)]

@@ -9,11 +9,8 @@ import { type FailureRecord, failureFormat } from '../../../failures/replay/fail
 import { summarizeMessage } from '../../../failures/replay/message-summary.ts'
 import { fitsScenario } from '../../../failures/replay/original-plan.ts'
 import { restrictToProperty } from '../../../failures/trials/trial-runner.ts'
-import { createFailureSource } from '../../../platform/corpus/host.ts'
 import { withRegion } from '../../../platform/corpus/region/region.ts'
-import { describeRegion, replayWhereFound } from '../../../platform/corpus/region/test-replay.ts'
-import { createReplayArgument } from '../../../platform/corpus/replay-argument.ts'
-import { encodeToken } from '../../../platform/corpus/token.ts'
+import { replaySavedFailures } from '../../../platform/corpus/replay-selected.ts'
 import { locateSteps } from '../../../platform/runner/debugger/step-methods.ts'
 import { createSourceLocator } from '../../../platform/runner/loader/function-locations.ts'
 import { escapeForTerminal } from '../../../simulator/data/format.ts'
@@ -24,12 +21,15 @@ import type { Plan } from '../../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
 import { contradictsFixedParameters } from '../../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../../simulator/simulation/simulate.ts'
+import type { Run } from '../../../simulator/simulation/simulation.ts'
 import { addHiddenValuesNote } from '../../../simulator/trace/credentials.ts'
 import { selectSavedFailures } from '../corpus-selection.ts'
-import { formatReplayCommand, placeholderFileName, savedNote } from '../explained-failure.ts'
-import { FailurePublisher, type SavedFile } from '../failure-publisher.ts'
+import { FailurePublisher } from '../failure-publisher.ts'
 import { reportDiagnostics } from '../report-diagnostics.ts'
-import { formatStepNote, readRequestedStep } from '../step-debugging.ts'
+import { formatEnding } from '../report-ending.ts'
+import { formatSavedOrigin } from '../saved-plans.ts'
+import { getTokenCorpus } from '../scenario-test.ts'
+import { readRequestedStep } from '../step-debugging.ts'
 import type { AssertionOwner } from './assertion-owner.ts'
 import { type CheckContext, findFailure, type PlanResults } from './plan-runs.ts'
 import { describeOutdatedOperations } from './search-scope.ts'
@@ -65,39 +65,66 @@ export function explainAssertionFailure(
 
 /** @throws Error if a plan that was saved for this `assert` function still fails it. */
 export function replayAssertionFailures(context: CheckContext): void {
-  const { scenario, location, options, owner } = context
-  const { saved } = selectSavedFailures(scenario, location, options.corpus)
-  const notes: Diagnostic[] = []
-  for (const { path, failure, isCertain } of saved) {
-    if (!failure.failsAssertion || contradictsFixedParameters(scenario, failure.plan)) continue
-    const relation = owner!.classify(failure)
-    if (relation === 'other') continue
+  const { scenario, call, options, owner } = context
+  const { saved } = selectSavedFailures(scenario, call.location, options.corpus)
+  const failures = saved.flatMap((selected) => {
+    const { failure, isCertain, isRequested } = selected
+    if (!failure.failsAssertion || contradictsFixedParameters(scenario, failure.plan)) return []
+    const isOwn = isRequested || failure.testCall === call.name
+    const relation = isOwn ? 'own' : owner!.classify(failure)
+    if (relation === 'other') return []
     const isNamed = relation === 'own' && failure.assertion !== undefined
-    if (!isCertain && !(isNamed ? fitsScenario : hasSameRun)(scenario, failure)) continue
-    const isSame = ({ cause }: { cause: unknown }) =>
-      summarizeMessage(getErrorMessage(cause)).messageDigest === failure.messageDigest
-    const { failed, region } = replayWhereFound(
-      failure,
-      () => ({ failed: findFailure(context, failure.plan) }),
-      (it) =>
-        it.failed === null ? 'no failure' : isSame(it.failed) ? 'same failure' : 'other failure',
-    )
-    if (failed === null) continue
-    if (relation === 'unknown' || (relation === 'heir' && !isSame(failed))) {
-      notes.push(describeOrphan(path, failure, owner!))
+    if (!isCertain && !(isNamed ? fitsScenario : hasSameRun)(scenario, failure)) return []
+    return { ...selected, relation, role: isRequested ? 'requested' : 'own' } as const
+  })
+  const causes = new Map<Run, unknown>()
+  const executeTest = (plan: Plan) => runAssertion(context, plan, causes)
+  const notes: Diagnostic[] = []
+  for (const replayed of replaySavedFailures(scenario, failures, { executeTest })) {
+    if ('error' in replayed) throw replayed.error
+    if (replayed.status !== 'replayed') continue
+    const { selected, result, note, region } = replayed
+    const { path, failure, relation } = selected
+    notes.push(...replayed.diagnostics)
+    if (!causes.has(result.run)) continue
+    const cause = causes.get(result.run)
+    const isSame = summarizeMessage(getErrorMessage(cause)).messageDigest === failure.messageDigest
+    if (relation === 'unknown' || (relation === 'heir' && !isSame)) {
+      notes.push(describeOrphan(path!, failure, owner!))
       continue
     }
     const found = [
-      `It is a failure that was saved before, as ${path}.`,
-      ...(region ? [describeRegion(region)] : []),
-      ...describeOutdatedOperations(options.plan, failure.plan, path),
+      formatSavedOrigin(path),
+      ...(note === null ? [] : [note]),
+      ...(path === undefined ? [] : describeOutdatedOperations(options.plan, failure.plan, path)),
     ].join(' ')
-    const details = { ...failed, found, replayed: { path, isNew: false } }
-    throw withRegion(region, () =>
-      createAssertionError(context, new FailurePublisher(scenario), failure, details),
-    )
+    const { plan } = result.run
+    throw withRegion(region, () => {
+      const folder = getTokenCorpus(call)
+      const publisher = announceAssertionFailure(context, plan, { cause, found, folder })
+      const record = createFailureRecord(context, plan, cause)
+      return createAssertionError(context, publisher, record, { cause, found, isSaved: !!path })
+    })
   }
   if (notes.length > 0) reportDiagnostics(scenario, notes)
+}
+
+/** Returns a run that is judged by the assertion alone, and adds what that throws to `causes`. */
+function runAssertion(context: CheckContext, plan: Plan, causes: Map<Run, unknown>): Run {
+  const run = simulate(context.scenario, { plan })
+  const failed = findFailure(context, plan)
+  if (failed === null) return { ...run, verdict: 'passed', violations: [] }
+  const message = getErrorMessage(failed.cause)
+  const violation = {
+    property: noCrash.name,
+    node: null,
+    at: run.endedAt,
+    event: run.events,
+    message,
+  }
+  const failing: Run = { ...run, verdict: 'violated', violations: [violation] }
+  causes.set(failing, failed.cause)
+  return failing
 }
 
 function describeOrphan(path: string, failure: FailureRecord, owner: AssertionOwner): Diagnostic {
@@ -115,10 +142,10 @@ function hasSameRun(scenario: Scenario, failure: FailureRecord): boolean {
 }
 
 function createAssertionError(
-  { scenario, location: { name: file } }: CheckContext,
+  { scenario, call, options, owner }: CheckContext,
   publisher: FailurePublisher,
   record: FailureRecord,
-  { cause, found, replayed }: { cause: unknown; found: string; replayed?: SavedFile },
+  { cause, found, isSaved }: { cause: unknown; found: string; isSaved?: boolean },
 ): Error {
   const { filter } = publisher
   const page = filter.collect(() => explain(scenario, record.plan, cause))
@@ -127,13 +154,7 @@ function createAssertionError(
   const located = locateSteps(scenario, record.plan, summary?.steps ?? [], {
     step: readRequestedStep(),
   })
-  const {
-    paragraphs,
-    link,
-    problems,
-    isStorable,
-    saved = replayed,
-  } = publisher.publish(record, page, [
+  const { paragraphs, ...publication } = publisher.publish(record, page, [
     [
       `✗ The assertion fails: ${getErrorMessage(cause)}`,
       ...(summary ? formatSummaryBody(summary) : []),
@@ -141,21 +162,15 @@ function createAssertionError(
     found,
     ['The script:', ...formatScript(scenario, record.plan).map((line) => `  ${line}`)].join('\n'),
   ])
-  const target = saved?.path ?? createReplayArgument(encodeToken(record))
-  const text = [
-    ...paragraphs,
-    link,
-    formatStepNote(located, saved ? {} : { failure: record }),
-    saved?.isNew && savedNote,
-    ...problems,
-    isStorable &&
-      formatReplayCommand(
-        file === null ? [target, placeholderFileName] : [target],
-        file,
-        'Only this test evaluates the assertion. To list the events of its run',
-      ),
-  ]
-  return new Error(addHiddenValuesNote(text.filter(Boolean).join('\n\n')), {
+  const ending = formatEnding(record, {
+    ...publication,
+    scenario,
+    call,
+    located,
+    search: { seed: options.seed },
+    offersSaving: call.offersSaving && owner !== undefined && !isSaved,
+  })
+  return new Error(addHiddenValuesNote([...paragraphs, ending].join('\n\n')), {
     cause: filter.hide(cause),
   })
 }
@@ -171,13 +186,13 @@ function explain(scenario: Scenario, plan: Plan, cause: unknown): ExplainedAsser
 
 /** A run that violates no property is saved under `noCrash`, which every scenario checks. */
 function createFailureRecord(
-  { scenario, location, owner }: CheckContext,
+  { scenario, call, owner }: CheckContext,
   plan: Plan,
   cause: unknown,
 ): FailureRecord {
   return {
     format: failureFormat,
-    ...createFailureSource(location.name ?? placeholderFileName),
+    ...call.source,
     property: noCrash.name,
     plan,
     hash: computeHash(scenario, plan),

@@ -14,18 +14,15 @@ import { noCrash } from '../../../simulator/simulation/properties/property-check
 import { checkDiagnosticLevels } from '../../../simulator/simulation/scenario/validate-scenario.ts'
 import { simulate } from '../../../simulator/simulation/simulate.ts'
 import { findScenario } from '../../../simulator/simulation/simulation.ts'
+import { explainFailure } from '../explained-failure.ts'
 import { explanationChecks } from '../failure-options.ts'
 import { generatedPlans } from '../history-samples.ts'
-import {
-  declaresProperty,
-  findUnexpectedViolation,
-  withOnlyProperty,
-} from '../property-under-test.ts'
+import { findUnexpectedViolation, withOnlyProperty } from '../property-under-test.ts'
 import { reportDiagnostics } from '../report-diagnostics.ts'
 import { checkEmptyHistory } from './empty-histories.ts'
-import { type MatcherResult, toMatcherResult } from './expectation.ts'
+import { getPalette, type MatcherResult, toMatcherResult } from './expectation.ts'
 import { isInlineTest, isRun } from './received.ts'
-import { type ExplainedOptions, explainInTest, toUphold } from './uphold.ts'
+import { checkRequestedRun, createRunCall, type ExplainedOptions, toUphold } from './uphold.ts'
 
 /** The options of `toBeLinearizable`. */
 export interface LinearizableMatcherOptions extends ExplainedOptions {
@@ -49,6 +46,9 @@ export function toBeLinearizable<State, Input, Output>(
   allOptions: LinearizableMatcherOptions = {},
 ): MatcherResult {
   const { diagnostics: levels, ...options } = checkOptions(allOptions, 'toBeLinearizable()')
+  const source = isRun(received) && findScenario(received)
+  const requested = source && checkRequestedRun(this, source, linearizable(model), options)
+  if (requested) return toMatcherResult(this, toBeLinearizable, requested)
   const history = getHistory(received) as History<Input, Output>
   const diagnostics = new DiagnosticSet()
   const { verdict } = diagnostics.collect(() =>
@@ -59,7 +59,6 @@ export function toBeLinearizable<State, Input, Output>(
     isRun(received) && received.violations.some(({ property }) => property === noCrash.name)
   if (hasThrown && verdict === 'linearizable' && !this.isNot)
     return toUphold.call(this, received, options)
-  const source = isRun(received) && findScenario(received)
   const other = source && findUnexpectedViolation(source, received)
   if (source && (other || received.verdict === 'undecided'))
     diagnostics.add({
@@ -90,15 +89,13 @@ export function toBeLinearizable<State, Input, Output>(
       const scenario = withOnlyProperty(source, property)
       const { plan } = received
       const { name } = property
-      // Whether the scenario itself lists the property, so that the command line can check it.
-      const isDeclared = declaresProperty(source, property)
-      if (simulate(scenario, { plan }).violations.some((violation) => violation.property === name))
-        return explainInTest(this, options, {
-          scenario,
-          plan,
-          property: name,
-          isDeclared,
-        })
+      if (
+        simulate(scenario, { plan }).violations.some((violation) => violation.property === name)
+      ) {
+        const call = createRunCall(this, source, property, options)
+        const failing = { scenario, plan, property: name, call }
+        return explainFailure(failing, options).text(getPalette(this))
+      }
     }
     const explainedResult = checkLinearizability(history, model)
     if (explainedResult.verdict === 'not-linearizable' && explainedResult.violation) {

@@ -1,17 +1,12 @@
 import type { MatcherState } from 'vitest'
-import { RegressionSearch } from '../../../failures/regression/regression-search.ts'
 import { hasProperty } from '../../../failures/replay/adapt-failure.ts'
 import { isShrunkPlan } from '../../../failures/replay/failure-record.ts'
-import { restrictToFailure } from '../../../failures/replay/replay.ts'
 import { readFailure } from '../../../platform/corpus/corpus.ts'
-import {
-  describeNameAsSeed,
-  describePassingReplay,
-  type NamedFailure,
-} from '../../../platform/corpus/named-replay.ts'
+import { replayVariable } from '../../../platform/corpus/inline-failure.ts'
+import { describeNameAsSeed, type NamedFailure } from '../../../platform/corpus/named-replay.ts'
 import { withRegion } from '../../../platform/corpus/region/region.ts'
 import { assertionNote } from '../../../platform/corpus/replay-saved.ts'
-import { describeSkippedFault } from '../../../platform/corpus/skipped-fault.ts'
+import { createReplayError, replaySavedFailures } from '../../../platform/corpus/replay-selected.ts'
 import { parseToken } from '../../../platform/corpus/token.ts'
 import { expandToken } from '../../../platform/corpus/token-original.ts'
 import { CredentialFilter } from '../../../platform/credentials/credential-filter.ts'
@@ -22,7 +17,7 @@ import { listSeeds } from '../../../search/campaign/campaign.ts'
 import { formatSeedCount } from '../../../search/campaign/reason-text.ts'
 import { namesSearch } from '../../../search/runs/run-name.ts'
 import { equal } from '../../../simulator/data/equal.ts'
-import { UsageError } from '../../../simulator/kernel/errors.ts'
+import { assert, UsageError } from '../../../simulator/kernel/errors.ts'
 import * as is from '../../../simulator/options/checks.ts'
 import { refuseExtraArgument } from '../../../simulator/options/extra-arguments.ts'
 import type { Property } from '../../../simulator/properties/property.ts'
@@ -33,7 +28,7 @@ import { findCounterpart } from '../../../simulator/simulation/scenario/swarm.ts
 import { simulate } from '../../../simulator/simulation/simulate.ts'
 import { type Run, runsWithInjectedFaults } from '../../../simulator/simulation/simulation.ts'
 import { formatMessageSuffix } from '../../../simulator/trace/violation-text.ts'
-import { announcePlan, explainFailure, type FailingPlan } from '../explained-failure.ts'
+import { announcePlan, explainFailure } from '../explained-failure.ts'
 import {
   checkSeeds,
   corpusChecks,
@@ -42,17 +37,17 @@ import {
 } from '../failure-options.ts'
 import { withOutputOfOneRun } from '../passing-output.ts'
 import {
-  declaresProperty,
   describeFailedScript,
   describeVacuousRun,
   findUnexpectedViolation,
+  getPropertyOutcome,
   resolveProperty,
   scriptRunsMax,
   withOnlyProperty,
 } from '../property-under-test.ts'
 import { reportDiagnostics } from '../report-diagnostics.ts'
-import { formatUndecided, replaySavedFailure } from '../saved-plans.ts'
-import { locateScenario } from '../scenario-file.ts'
+import { formatUndecided } from '../saved-plans.ts'
+import { ScenarioCall } from '../scenario-call.ts'
 import { type ScenarioTest, testScenario } from '../scenario-test.ts'
 import { createFailureAnnouncer } from '../shrinking-progress.ts'
 import { stopAtStartUpCrash } from '../start-up-crash.ts'
@@ -80,7 +75,7 @@ export interface UpholdOptions extends ExplainedOptions {
   readonly replay?: string
   /**
    * The folder of saved failures, which are replayed before any seed; `false` for none.
-   * @defaultValue `corpus` in the project
+   * @defaultValue `corpus` in the project, or `__failures__` beside the test if no file exports the scenario
    */
   readonly corpus?: string | false
   /**
@@ -138,12 +133,15 @@ export function toUphold(
             options,
           ),
         )
+  const counterpart = property && isRun(received) ? findCounterpart(scenario, property) : property
   // A run has printed its lines already.
-  const expectation = isRun(received)
-    ? runQuietly(() =>
-        checkRun(this, received, property && findCounterpart(scenario, property), options),
-      ).result
-    : withOutputOfOneRun(test, ({ isMet }) => isMet)
+  const checkGiven = () =>
+    isRun(received)
+      ? runQuietly(() => checkRun(this, received, counterpart, options)).result
+      : withOutputOfOneRun(test, ({ isMet }) => isMet)
+  const isOfOneRun = isRun(received) || saved !== undefined
+  const expectation =
+    (isOfOneRun && checkRequestedRun(this, scenario, counterpart, options)) || checkGiven()
   if (expectation.isMet) noteUnusedStep(scenario.title)
   return toMatcherResult(this, toUphold, expectation)
 }
@@ -212,9 +210,9 @@ function checkRun(
         return new CredentialFilter(scenario, run).hideInReport(
           `${isInjected ? 'After the injected faults, ' : ''}'${violated}' does not hold${formatMessageSuffix(run.violations.find((it) => it.property === violated)!)}`,
         )
-      const isDeclared = declaresProperty(scenario, property)
-      const failing = { scenario: checked, plan: run.plan, property: violated, isDeclared }
-      return explainInTest(state, options, failing)
+      const call = createRunCall(state, scenario, property, options)
+      const failing = { scenario: checked, plan: run.plan, property: violated, call }
+      return explainFailure(failing, options).text(getPalette(state))
     },
   }
 }
@@ -244,43 +242,38 @@ function checkSaved(
     )
   const checked = named || state.isNot ? withOnlyProperty(scenario, property) : scenario
   // `.not` is about the plan itself.
-  const search = state.isNot ? null : new RegressionSearch(checked)
-  const record = search && saved.path === undefined ? expandToken(scenario, failure) : failure
-  const replayed = replaySavedFailure(checked, record, search)
-  const { finding, run, note, stale, skipped, region } = replayed
+  const searches = !state.isNot
+  const record = searches && saved.path === undefined ? expandToken(scenario, failure) : failure
+  const selected = { ...saved, failure: record, role: searches ? 'pinned' : 'requested' } as const
+  const replayed = replaySavedFailures(checked, [selected], { searches }).next().value!
+  if ('error' in replayed) throw createReplayError(replayed)
+  assert(replayed.status === 'replayed', 'a named failure is not tentative')
+  const { note, region, diagnostics } = replayed
+  const { run } = replayed.result
+  const finding = getPropertyOutcome(run)
   // Otherwise the report has that run.
   if (finding !== 'violated' || state.isNot)
     withRegion(region, () => runForDebugger(checked, run.plan))
-  if (finding === 'upheld') {
-    const diagnostics = [...listRunDiagnostics(checked, run, checked !== scenario)]
-    // This line stays in the suite after the fix, so a pass that leaves no doubt prints nothing.
-    if (skipped !== undefined) diagnostics.push(describeSkippedFault(saved.path, skipped))
-    else if (stale !== undefined || search === null) {
-      const recorded = withRegion(region, () =>
-        simulate(restrictToFailure(checked, { ...failure, property: replayed.property }), {
-          plan: run.plan,
-          record: true,
-        }),
-      )
-      diagnostics.push(describePassingReplay(saved, recorded, stale))
-    }
-    reportDiagnostics(scenario, diagnostics)
-  }
+  if (finding === 'upheld')
+    reportDiagnostics(scenario, [
+      ...listRunDiagnostics(checked, run, checked !== scenario),
+      ...diagnostics,
+    ])
   return {
     isMet: finding === (state.isNot ? 'violated' : 'upheld'),
     text: () => {
       if (finding === 'undecided') return formatUndecided('The saved run')
       if (state.isNot)
         return `Expected the saved run to violate '${property?.name ?? failure.property}' still, but the property holds in it now.`
-      const explain = () =>
-        explainInTest(state, options, {
-          keepsPlan: isShrunkPlan(failure, run.plan),
-          scenario: checked,
-          plan: run.plan,
-          property: run.violations[0]!.property,
-          found: `It is a failure that was saved before.${note === null ? '' : ` ${note}`}`,
-          isDeclared: declaresProperty(scenario, property),
-        })
+      const failing = {
+        keepsPlan: isShrunkPlan(failure, run.plan),
+        scenario: checked,
+        plan: run.plan,
+        property: run.violations[0]!.property,
+        found: `It is a failure that was saved before.${note === null ? '' : ` ${note}`}`,
+        call: createRunCall(state, scenario, property, options),
+      }
+      const explain = () => explainFailure(failing, options).text(getPalette(state))
       return withRegion(region, () => whileMuted(explain))
     },
   }
@@ -292,18 +285,15 @@ function checkScenario(
   property: Property | null,
   options: UpholdOptions,
 ): Expectation {
-  const { seeds = (property === null ? scenario.seeds : undefined) ?? 100, file } = options
+  const { seeds = (property === null ? scenario.seeds : undefined) ?? 100 } = options
   const [first, last] = typeof seeds === 'number' ? [1, seeds] : seeds
   // A report's regression test names its seed in this way.
   const namesOneSeed = typeof seeds !== 'number' && first === last
-  const test: ScenarioTest = {
-    scenario: withOnlyProperty(scenario, property),
-    location: locateScenario(scenario, { file, test: state.testPath }),
-    isDeclared: declaresProperty(scenario, property),
-    options,
-  }
+  const kind = state.isNot ? 'negated' : 'seeds'
+  const call = new ScenarioCall(scenario, options, { kind, testFile: state.testPath, property })
+  const test: ScenarioTest = { scenario: call.scenario, call, options }
   const announce = (plan: Plan, name: string, found: string) =>
-    announcePlan({ ...test, plan, property: name, found, file: test.location.name })
+    announcePlan({ ...test, plan, property: name, found })
   const { verdict, violated, text } = testScenario(test, {
     seeds: listSeeds(first, last),
     firstGuidedRun: namesOneSeed ? null : first,
@@ -312,13 +302,12 @@ function checkScenario(
     endsAtFailure: options.seeds === undefined && !state.isNot,
     isOfOneProperty: property !== null,
     scope: { extent: namesOneSeed ? 'sample' : 'whole' },
-    savesFailures: !state.isNot,
     ...(!state.isNot && { onProgress: createFailureAnnouncer(announce) }),
     ...(!(state.isNot || options.full || options.save) && {
       execute: stopAtStartUpCrash(test.scenario),
     }),
   })
-  if (verdict === 'passed')
+  if (verdict === 'passed' && call.request === null)
     reportDiagnostics(
       scenario,
       describeFailedScript(
@@ -348,12 +337,24 @@ function includesProperty(
   return property === null || violated === undefined || violated.includes(property.name)
 }
 
-/** Shrinks and explains a failing plan, locating its scenario's file from the current test. */
-export function explainInTest(
-  state: MatcherState,
+/** For a matcher that is given one run. */
+export function createRunCall(
+  { testPath }: MatcherState,
+  scenario: Scenario,
+  property: Property | null,
   options: ExplainedOptions,
-  failing: Omit<FailingPlan, 'file'>,
-): string {
-  const { name } = locateScenario(failing.scenario, { file: options.file, test: state.testPath })
-  return explainFailure({ ...failing, file: name }, options).text(getPalette(state))
+): ScenarioCall {
+  return new ScenarioCall(scenario, options, { kind: 'run', testFile: testPath, property })
+}
+
+/** Checks the run that the environment names, if that replaces the one that the matcher is given. */
+export function checkRequestedRun(
+  state: MatcherState,
+  scenario: Scenario,
+  property: Property | null,
+  options: ExplainedOptions,
+): Expectation | null {
+  if (!process.env[replayVariable] || state.isNot) return null
+  const { request } = createRunCall(state, scenario, property, options)
+  return request && runQuietly(() => checkSaved(state, scenario, property, request, options)).result
 }

@@ -77,7 +77,7 @@ describe('tests with equal titles', () => {
 
   it.each([1, 2])('keep their failures apart', async (own) => {
     const run = simulated({ corpus, operations: () => [own] }, () => expect.fail())
-    await expect(run).rejects.toThrow('Saved as')
+    await expect(run).rejects.toThrow('Keep:   commit')
     const saved = readCorpus(corpus).saved.map(({ failure }) => failure)
     expect(saved).toContainEqual(
       expect.objectContaining({ sameTitle: { position: own, count: 2 } }),
@@ -94,8 +94,7 @@ it.each([
 ])('a failure of the test %j is replayed by the test %j %i times', (saver, reader, count) => {
   const { corpus } = createCorpus()
   const [saving, reading] = [saver, reader].map(
-    (sameTitle) =>
-      new FailureFiles('a.ts', { corpus }, { file: 'a.ts', name: 't', title: 't', sameTitle }),
+    (sameTitle) => new FailureFiles('a.ts', { corpus }, { title: 't', sameTitle }),
   )
   const plan = { seed: '1', faults: [], conditions: [], operations: {} }
   const failure = { format: failureFormat, ...saving.source, property: 'p', hash: '0', plan }

@@ -1,7 +1,7 @@
 import { execSync } from 'node:child_process'
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { beforeAll, describe, expect, it } from 'vitest'
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { encodeToken, parseToken } from '../../../../src/platform/corpus/token.ts'
 import { type FileResult, VitestProject } from '../../../platform/corpus/vitest-project.ts'
 
@@ -87,7 +87,7 @@ describe('the saved failure of an inline test', { tags: 'slow' }, () => {
     found = project.runTests({ BUG: '1' }).files
     rmSync(join(project.folder, 'deleted/gone.test.mjs'))
     for (const [name, { from = plain, to = from }] of Object.entries(edits)) {
-      expect(found[`${name}/${name}`]!.errors).toContain('Saved as')
+      expect(found[`${name}/${name}`]!.errors).toContain('Keep:   commit')
       rmSync(join(project.folder, name, `${name}.test.mjs`))
       write(getPath(name), to.replaceAll('$', name))
     }
@@ -100,7 +100,7 @@ describe('the saved failure of an inline test', { tags: 'slow' }, () => {
   })
 
   it.each(Object.keys(orphaning))('is named: %s', (name) => {
-    const [, path] = /Saved as (\S+),/.exec(found[`${name}/${name}`]!.errors)!
+    const [, path] = /Keep: +commit (\S+)/.exec(found[`${name}/${name}`]!.errors)!
     const notes = expect.stringContaining('Note: no test replays')
     expect(edited[getPath(name)]).toEqual({ errors: '', notes })
     expect(edited[getPath(name)]!.notes.split(path!)).toHaveLength(2)
@@ -122,7 +122,7 @@ describe('the saved failure of an inline test', { tags: 'slow' }, () => {
     expect(status).toBe(1)
   })
 
-  it('is the only kind of failure that the variable accepts', () => {
+  it('takes no token of a scenario', () => {
     const token = encodeToken({ ...parseToken(getToken('unchanged')), scenario: 'lock' })
     project.write('script/any.mjs', `${helpers}await pass()`)
     const { stderr } = project.runNode(['script/any.mjs'], { LIGHTCONE_REPLAY: token })
@@ -133,7 +133,7 @@ describe('the saved failure of an inline test', { tags: 'slow' }, () => {
     rmSync(join(project.folder, 'unchanged/__failures__'), { recursive: true })
     const env = { BUG: '1', LIGHTCONE_REPLAY: getToken('unchanged') }
     const { files } = project.runTests(env, 'unchanged', 'neighbour')
-    expect(files['unchanged/unchanged']!.errors).toMatch(/given token fails.*Saved as/s)
+    expect(files['unchanged/unchanged']!.errors).toMatch(/given token fails.*Keep: +commit/s)
     expect(files['deleted/neighbour']!.errors).toBe('')
   })
 
@@ -195,9 +195,9 @@ describe('an unfixed failure that its test has left behind', { tags: 'slow' }, (
     import { simulated } from 'lightcone/inline'
     import { describe, test } from 'vitest'
     const options = { seeds: 5, budget: 20 }
-    const count = (min, { delay = 1, message = 'large' } = {}) => () => {
+    const count = (min, { delay = 1, message = 'large', title } = {}) => () => {
       const operations = fc.array(fc.integer({ min, max: min + 9 }), { minLength: 1, maxLength: 2 })
-      return simulated({ ...options, operations }, async (sim) => {
+      return simulated({ ...options, operations, title }, async (sim) => {
         await sim.sleep(delay)
         assert(sim.operations[0] < 100, message)
       })
@@ -227,7 +227,11 @@ describe('an unfixed failure that its test has left behind', { tags: 'slow' }, (
   }
   const twinKinds = ['packages', 'folders']
   const twin = (name: string) => `test('${name}', count(100))`
-  const edits = { ...recurring, ...foreign, ...failingAnyway }
+  const retitled: Edit = {
+    from: "test('old', count(100, { title: 'old' }))",
+    to: "test('old', count(100, { title: 'new' }))",
+  }
+  const edits: Record<string, Edit> = { ...recurring, ...foreign, ...failingAnyway, retitled }
   const getPath = (name: string) => edits[name]!.newPath ?? `${name}/${name}`
   let edited: Record<string, FileResult>
 
@@ -246,7 +250,7 @@ describe('an unfixed failure that its test has left behind', { tags: 'slow' }, (
       project.write(`${kind}/b/${kind}.test.mjs`, header + twin(kind))
     }
     for (const [name, { from = large, to = from }] of Object.entries(edits)) {
-      expect(found[`${name}/${name}`]!.errors).toContain('Saved as')
+      expect(found[`${name}/${name}`]!.errors).toContain('Keep:   commit')
       rmSync(join(project.folder, name, `${name}.test.mjs`))
       project.write(`${getPath(name)}.test.mjs`, header + to)
     }
@@ -258,6 +262,10 @@ describe('an unfixed failure that its test has left behind', { tags: 'slow' }, (
     expect(edited[getPath(name)]!.errors).toMatch(/saved failure \S+\.json, whose test has been/)
   })
 
+  it('fails its test after a new option title', () => {
+    expect(edited['retitled/retitled']!.errors).toContain('saved under another title')
+  })
+
   it.each(Object.keys(foreign))('fails no test that rules out its run: %s', (name) => {
     const notes = expect.stringContaining('[orphaned-failure:')
     expect(edited[getPath(name)]).toEqual({ errors: '', notes })
@@ -265,11 +273,34 @@ describe('an unfixed failure that its test has left behind', { tags: 'slow' }, (
 
   it.each(twinKinds)('stays with its renamed file, if two %s have the same test', (kind) => {
     expect(edited[`${kind}/a/new`]!.errors).toContain('whose test has been')
-    expect(edited[`${kind}/b/${kind}`]!.errors).toContain('Saved as')
+    expect(edited[`${kind}/b/${kind}`]!.errors).toContain('Keep:   commit')
     expect(edited[`${kind}/b/${kind}`]!.notes).not.toContain('orphaned-failure')
   })
 
   it.each(Object.keys(failingAnyway))('is not taken for another failure: %s', (name) => {
-    expect(edited[getPath(name)]!.errors).toContain('Saved as')
+    expect(edited[getPath(name)]!.errors).toContain('Keep:   commit')
   })
+})
+
+it('a rare failure recurs after a new title, under node:test', { tags: 'slow' }, () => {
+  const project = new VitestProject()
+  onTestFinished(() => project.remove())
+  const run = (title: string, seeds: number, { bug = 0, rest = '' } = {}) => {
+    project.write(
+      'ids.test.mjs',
+      `import { it } from 'node:test'
+      import assert from 'node:assert'
+      import { simulated } from 'lightcone/inline'
+      it('ids', () => simulated({ title: '${title}', seeds: ${seeds}, budget: 1 }, async () => {
+        assert.notEqual(Math.floor(Math.random() * 40), ${bug})
+      }))
+      ${rest}`,
+    )
+    const { status, stdout } = project.runNode(['--test', 'ids.test.mjs'])
+    return status === 0 ? 'passes' : stdout
+  }
+  expect(run('old', 200)).toContain('Keep:   commit')
+  expect(run('new', 2)).toContain('saved under another title')
+  expect(run('new', 2, { rest: "const unused = 'old'" })).toContain('saved under another title')
+  expect(run('new', 2, { bug: -1 })).toBe('passes')
 })

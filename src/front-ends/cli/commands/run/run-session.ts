@@ -2,8 +2,11 @@ import { setImmediate } from 'node:timers/promises'
 import { describeFaultRate } from '../../../../failures/explain/fault-rate.ts'
 import { describeCause } from '../../../../failures/explain/states-read.ts'
 import { writeFileAtomically } from '../../../../platform/corpus/atomic-write.ts'
-import { readCorpus, type UnreadableFile } from '../../../../platform/corpus/corpus.ts'
-import { isUnexpectedFailure, type SavedOutcome } from '../../../../platform/corpus/replay-saved.ts'
+import type { UnreadableFile } from '../../../../platform/corpus/corpus.ts'
+import {
+  isUnexpectedFailure,
+  type SavedOutcome,
+} from '../../../../platform/corpus/saved-outcome.ts'
 import { commandFilter } from '../../../../platform/credentials/credential-filter.ts'
 import { formatFailureLine } from '../../../../platform/runner/campaign/failure-line.ts'
 import { checkReproducible } from '../../../../platform/runner/campaign/failure-recheck.ts'
@@ -15,8 +18,8 @@ import type {
 } from '../../../../platform/runner/campaign/parallel-campaign.ts'
 import { formatRunOutput } from '../../../../platform/runner/campaign/quiet-runs.ts'
 import {
-  addStaleFailures,
-  replaySavedFailures,
+  addReplayNotes,
+  replayInThreads,
   saveIfNew,
 } from '../../../../platform/runner/campaign/saved-failures.ts'
 import { describeSlowProperty } from '../../../../platform/runner/campaign/slow-property.ts'
@@ -58,7 +61,7 @@ import { formatJunit } from '../../reporters/junit.ts'
 import { printJson } from './run-json.ts'
 import { type ProgressGoal, RunProgress } from './run-progress.ts'
 import { decideOutcome, GAVE_UP, selectExitCode } from './run-verdict.ts'
-import { describeOrphans, listOrphans, selectSavedFailures } from './saved-selection.ts'
+import { describeOrphans, readCorpora, selectSavedFailures } from './saved-selection.ts'
 
 /** The reporting options shared by `run` and `merge`. */
 export interface ReportingOptions extends ReporterOptions, ExportOptions {
@@ -126,22 +129,21 @@ export class RunSession {
   /** Replays the saved failures. From this point on, Ctrl-C still produces a report. */
   async begin(selected: readonly LoadedScenario[]): Promise<void> {
     const { options, signal, replayed, stall } = this
-    const corpus =
-      options.corpus === false ? { saved: [], unreadable: [] } : readCorpus(options.corpus)
+    const corpus = readCorpora(selected, options.corpus)
     this.scenarios = selected
     this.unreadable = corpus.unreadable
-    const orphans = listOrphans(corpus.saved)
-    for (const warning of describeOrphans(orphans)) this.warn(warning)
+    for (const warning of describeOrphans(corpus.saved)) this.warn(warning)
     createInterruptSignal(this.controller)
     for (const loaded of selected) {
       if (signal.aborted) break
-      const saved = await selectSavedFailures(corpus.saved, orphans, loaded)
+      const saved = await selectSavedFailures(corpus.saved, loaded)
       if (saved.length === 0) continue
       this.progress.line.show(
         () => `${pluralize(saved.length, 'saved failure')} first: ${loaded.file.name}`,
       )
-      const savedOutcomes = await replaySavedFailures(loaded, saved, stall)
-      for (const outcome of savedOutcomes) this.printJsonLine({ type: 'saved', ...outcome })
+      const savedOutcomes = await replayInThreads(loaded, saved, stall)
+      for (const { diagnostics: _, ...outcome } of savedOutcomes)
+        this.printJsonLine({ type: 'saved', ...outcome })
       replayed.push(...savedOutcomes)
       for (const { scenario, path, property, savedProperty } of savedOutcomes.filter(
         isUnexpectedFailure,
@@ -276,7 +278,7 @@ export class RunSession {
       // After an interruption, a scenario may have finished its seeds but not the guided
       // runs that follow them.
       const received = signal.aborted ? { ...receivedOutcome, complete: false } : receivedOutcome
-      const outcome = decideOutcome(addStaleFailures(received, replayed), policy)
+      const outcome = decideOutcome(addReplayNotes(received, replayed), policy)
       outcomes.push(outcome)
       if (outcome.slowProperty)
         this.warn(describeSlowProperty(outcome.file.name, outcome.slowProperty))
