@@ -4,7 +4,7 @@
 // value is then hidden too, since it may be printed without its name.
 //
 // The filter is frozen: it gets no further name, encoding or route, because each is a guess that also
-// hides ordinary values. `docs/saved-failures.md` lists what it misses.
+// hides ordinary values. `docs/secrets.md` lists what it misses.
 
 import { stripVTControlCharacters } from 'node:util'
 import { noteRun } from '../../failures/replay/run-credentials.ts'
