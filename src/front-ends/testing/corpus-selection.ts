@@ -24,7 +24,7 @@ export interface SelectedFailure extends NamedFailure {
   readonly isCertain: boolean
   /** Set if the environment names it. It is then the only one. */
   readonly isRequested?: true
-  /** Whether the scenario file that it names has gone. */
+  /** Whether the scenario file or the test that it names has gone. */
   readonly isOrphaned: boolean
   /** The default export of that file if it is loaded, and otherwise the test's whole scenario. */
   readonly declared: Scenario
@@ -95,7 +95,7 @@ export function selectSavedFailures(
       const { path, isCertain, isSelected } = classify(entry.failure.scenario)
       const isOfTest = formatTestCommand(entry.failure, '') !== null
       if (isOfTest && !isCertain && !call?.mayInherit(entry.failure)) continue
-      const isOrphaned = path === undefined && !isOfTest
+      const isOrphaned = isOfTest ? entry.failure.test !== call?.test.name : path === undefined
       if (isSelected)
         saved.push({
           ...entry,

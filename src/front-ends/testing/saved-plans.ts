@@ -21,17 +21,13 @@ import { getPropertyOutcome } from './property-under-test.ts'
 import { reportDiagnostics } from './report-diagnostics.ts'
 import type { ScenarioLocation } from './scenario-file.ts'
 
-/** The replay of a saved failure. */
-export interface ReplayedPlan extends Pick<CheckedFailure, 'region'> {
-  readonly run: Run
-}
-
 /**
  * A saved failure that does not pass: either its run, with a sentence on where it came from
  * (`found`), or a message that says why it could not be run or decided.
  */
 type FailingSavedFailure =
-  | (ReplayedPlan & {
+  | (Pick<CheckedFailure, 'region'> & {
+      readonly run: Run
       readonly found: string
       readonly selected: SelectedFailure
     })
@@ -47,7 +43,7 @@ export function findFailingSavedFailure(
   scenario: Scenario,
   location: ScenarioLocation,
   corpus: string | false | undefined,
-  failsTest: (replayed: ReplayedPlan) => boolean = () => true,
+  failsTest: (run: Run) => boolean = () => true,
 ): FailingSavedFailure | null {
   const { saved, unreadable } = selectSavedFailures(scenario, location, corpus)
   const failures = saved
@@ -63,7 +59,7 @@ export function findFailingSavedFailure(
     diagnostics.push(...replayed.diagnostics)
     const { run } = replayed.result
     const finding = getPropertyOutcome(run)
-    if (finding === 'upheld' || !withRegion(region, () => failsTest({ run }))) continue
+    if (finding === 'upheld' || !withRegion(region, () => failsTest(run))) continue
     if (finding === 'undecided')
       return { message: formatUndecided(`The ${formatFailureName(selected)}`) }
     const caveat = isCertain

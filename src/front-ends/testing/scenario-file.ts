@@ -33,6 +33,7 @@ export interface ScenarioLocation extends ScenarioHints {
   readonly call?: {
     readonly name: string
     readonly ownCorpus: string
+    readonly test: { readonly name: string | undefined }
     readonly request: NamedFailure | null
     mayInherit(failure: FailureRecord): boolean
   }

@@ -24,11 +24,12 @@ import {
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
+import type { Run } from '../../simulator/simulation/simulation.ts'
 import { announcePlan, colorize, explainFailure } from './explained-failure.ts'
 import type { ReportOptions } from './failure-options.ts'
 import type { Palette } from './palette.ts'
 import { printDiagnostics, reportDecision } from './report-diagnostics.ts'
-import { findFailingSavedFailure, type ReplayedPlan } from './saved-plans.ts'
+import { findFailingSavedFailure } from './saved-plans.ts'
 import type { ScenarioCall } from './scenario-call.ts'
 import { readRequestedStep } from './step-debugging.ts'
 
@@ -105,7 +106,7 @@ export function printCallCoverage({ title }: Scenario, { callCoverage }: Batch):
  */
 export function testSavedFailures(
   test: ScenarioTest,
-  failsTest?: (replayed: ReplayedPlan) => boolean,
+  failsTest?: (run: Run) => boolean,
   describeInputs?: (plan: Plan, path: string) => string[],
 ): TestOutcome | null {
   const { scenario, call, options } = test

@@ -26,11 +26,12 @@ export function listCorpora(roots: readonly string[], corpus?: string): Map<stri
   return corpora
 }
 
-/** Resolves a scenario's name from the projects that hold a saved failure, the nearest first. */
+/** Resolves a scenario's name from the project that holds a saved failure. */
 export function findScenarioAbove(savedPath: string, name: string): string | undefined {
-  return listAncestors(dirname(resolve(savedPath)))
-    .filter((folder) => isPackage(folder) || isFolder(join(folder, 'corpus')))
-    .flatMap((root) => findScenarioFile(root, name) ?? [])[0]
+  const root = listAncestors(dirname(resolve(savedPath))).find(
+    (folder) => isPackage(folder) || isFolder(join(folder, 'corpus')),
+  )
+  return root && findScenarioFile(root, name)
 }
 
 export function isInWorkingPackage(path: string): boolean {

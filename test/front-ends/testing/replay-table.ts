@@ -182,8 +182,10 @@ export function declareReplayTable(runner: Runner, getPackages: () => string): v
     expect(output).toContain(`Keep:   commit ${added[0]}`)
   })
 
-  it('the kept files fail again, and print their commands', () => {
+  it('the kept files fail again, even without the option save, and print their commands', () => {
     const saved = listSaved()
+    const source = createFiles(runner, true)[file]!
+    writeFileSync(join(checkout, file), source.replaceAll(/save: true,?/g, ''))
     const { output } = run(command)
     for (const path of saved) expect(output).toMatch(new RegExp(`(as|failure) ${path}`))
     expect(new Set(output.match(/Replay: .*/g)).size).toBe(names.length)
@@ -211,6 +213,23 @@ export function declareReplayTable(runner: Runner, getPackages: () => string): v
       writeFileSync(join(checkout, file), source)
       const [, replay] = /Replay: (.*)/.exec(run(`SEEDS=50 ${command} -t "given run"`).output)!
       expect(run(replay!).output).toMatch(/saved before[\s\S]*Replay: /)
+    })
+
+  if (runner === 'node')
+    it('the token of an assert function runs although a parameter now has another value', () => {
+      const source = `${createFiles(runner, true)[file]}
+        import { withParameters } from 'lightcone'
+        const sized = scenario({ size: 1 }, () => ({
+          title: 'Sized', nodes: { counter: counter() }, until: 1, holds: addition('', 9).holds,
+        }))
+        it('sized', () => check(withParameters(sized, { size: Number(process.env.SIZE) }), {
+          assert() { throw new Error('planted in <sized>') },
+        }))`
+      writeFileSync(join(checkout, file), source)
+      const [, replay] = /Replay: (.*)/.exec(
+        run(`SIZE=2 node --test-name-pattern sized ${file}`).output,
+      )!
+      expect(run(`SIZE=3 ${replay}`).status).toBe(1)
     })
 
   it('a command fails if its test has been renamed', () => {

@@ -162,7 +162,7 @@ function announce(
   const needsCallStacks =
     Object(state.failure?.error).name !== 'InvariantError' &&
     cache.get(run.plan).run.violations[0]!.origin !== run.violations[0]!.origin
-  const corpus = (shouldSave && files.corpus) || undefined
+  const corpus = (shouldSave && files.savesFailures && files.corpus) || undefined
   const finding = findings.get(Object(state.failure?.error))
   // A property of fast-check fails again for each input that it tries while it shrinks.
   if (!outerProperty) publisher.announce(recorded, origin, corpus, finding?.text)

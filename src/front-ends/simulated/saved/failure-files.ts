@@ -16,6 +16,8 @@ export class FailureFiles extends TestCall {
   readonly hasTitle: boolean
   /** The folder of saved failures; `null` if failures are neither replayed nor saved. */
   readonly corpus: string | null
+  /** Whether a new failure is written to `corpus`. The files there are replayed either way. */
+  readonly savesFailures: boolean
   /** The base of `corpus` and `folder`. A test may change the working directory. */
   readonly workingDirectory: string = process.cwd()
   private readonly testTitle: string | undefined
@@ -34,8 +36,9 @@ export class FailureFiles extends TestCall {
     this.title = unnumbered
     this.testTitle = isOfTest ? call?.title : undefined
     this.hasTitle = (given ?? runningTitle) !== undefined && testFile !== undefined
+    const { corpus = this.ownCorpus } = options
     // Under node:test and mocha, a test without the option `title` saves only on request.
-    const { corpus = given !== undefined || options.save ? this.ownCorpus : false } = options
+    this.savesFailures = options.save ?? (given ?? options.corpus) !== undefined
     this.corpus = this.hasTitle && corpus !== false ? corpus : null
   }
 

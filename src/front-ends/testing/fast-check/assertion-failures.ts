@@ -69,7 +69,8 @@ export function replayAssertionFailures(context: CheckContext): void {
   const { saved } = selectSavedFailures(scenario, call.location, options.corpus)
   const failures = saved.flatMap((selected) => {
     const { failure, isCertain, isRequested } = selected
-    if (!failure.failsAssertion || contradictsFixedParameters(scenario, failure.plan)) return []
+    if (!failure.failsAssertion) return []
+    if (!isRequested && contradictsFixedParameters(scenario, failure.plan)) return []
     const isOwn = isRequested || failure.testCall === call.name
     const relation = isOwn ? 'own' : owner!.classify(failure)
     if (relation === 'other') return []

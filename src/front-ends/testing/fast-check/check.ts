@@ -35,7 +35,6 @@ import {
   scriptRunsMax,
 } from '../property-under-test.ts'
 import { printDiagnostics } from '../report-diagnostics.ts'
-import type { ReplayedPlan } from '../saved-plans.ts'
 import { ScenarioCall } from '../scenario-call.ts'
 import { testSavedFailures } from '../scenario-test.ts'
 import { watchForStalls } from '../stall-notice.ts'
@@ -259,7 +258,7 @@ function replayCorpus(context: CheckContext, varied: Swarm): void {
       ? context.scenario
       : { ...context.scenario, guidedSwarm: { ...context.scenario.guidedSwarm, ...varied } }
   // The user's own assertion may accept an undecided run.
-  const failsTest = ({ run }: ReplayedPlan) =>
+  const failsTest = (run: Run) =>
     typeof context.options.assert !== 'function' || fails(context, run.plan)
   const outcome = testSavedFailures({ ...context, scenario }, failsTest, (plan, path) =>
     describeOutdatedOperations(context.options.plan, plan, path),

@@ -1,16 +1,15 @@
 // A test has loaded its modules before it replays a failure. What they computed as they loaded, such
 // as `new Date(2025, 0, 15)`, is in the machine's region, and may not fit that of the replay.
 
-import { resolve } from 'node:path'
 import type { FailureRecord } from '../../../failures/replay/failure-record.ts'
 import { digestMessage, getOwnMessage } from '../../../failures/replay/message-summary.ts'
 import { escapeForTerminal } from '../../../simulator/data/format.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { noCrash } from '../../../simulator/simulation/properties/property-checker.ts'
 import type { Run } from '../../../simulator/simulation/simulation.ts'
-import { findCurrentTest } from '../current-test.ts'
+import { describeRunningTest } from '../current-test.ts'
 import { replayVariable } from '../inline-failure.ts'
-import { formatPath, projectFolder } from '../project.ts'
+import { formatPath } from '../project.ts'
 import { formatWithVariables, getRunnerVariables, listTestCommand } from '../test-command.ts'
 import { findReadingModule } from './module-reads.ts'
 import {
@@ -56,16 +55,12 @@ export function replayWhereFound<Result extends object>(
     if (judge(here) !== 'no failure') return here
   }
   throw new UsageError(
-    `The failure was found with ${formatRegion(region)}, but ${formatPath(reader)} read this machine's settings while it loaded. So its replay here is undecided. To decide it, run:\n  ${formatCommandInRegion(failure, region)}`,
+    `The failure was found with ${formatRegion(region)}, but ${formatPath(reader)} read this machine's settings while it loaded. So its replay here is undecided. To decide it, run:\n  ${formatCommandInRegion(region)}`,
   )
 }
 
-function formatCommandInRegion({ testRunner, testPath }: FailureRecord, region: Region): string {
-  const test = findCurrentTest() ?? {
-    runner: testRunner === 'mocha' ? 'mocha' : 'node',
-    file: testPath ? resolve(projectFolder(), testPath) : process.argv[1]!,
-    name: undefined,
-  }
+function formatCommandInRegion(region: Region): string {
+  const test = describeRunningTest()
   const requested = process.env[replayVariable]
   const variables = {
     ...getRegionVariables({ ...readRegion(), ...region }),

@@ -115,6 +115,13 @@ describe('in a workspace', { tags: 'slow' }, () => {
     expect((await runIn('.', 'run', 'rare.js', ...once)).code).toBe(0)
   })
 
+  it("a package's failure is not pruned by the root's scenario of the same name", async () => {
+    await runIn('packages/a', 'run', 'rare.js', '--seed', '830')
+    rmSync(join(command.folder, 'packages/a/rare.js'))
+    await runIn('packages/a', 'corpus', 'prune', '--passing')
+    expect(readCorpus(join(command.folder, 'packages/a/corpus')).saved).toHaveLength(1)
+  })
+
   it("a damaged file in another project's corpus counts only in the scenario's folder", async () => {
     command.write('corpus/words/english.json', '[]')
     command.write('packages/a/rare.js', createRare({ forbidden: 0 }))
