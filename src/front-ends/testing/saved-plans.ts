@@ -2,7 +2,6 @@
 // folder called the corpus.
 
 import { hasProperty } from '../../failures/replay/adapt-failure.ts'
-import type { FailureRecord } from '../../failures/replay/failure-record.ts'
 import type { CheckedFailure } from '../../platform/corpus/checked-failure.ts'
 import { formatFailureName } from '../../platform/corpus/named-replay.ts'
 import { withRegion } from '../../platform/corpus/region/region.ts'
@@ -83,20 +82,15 @@ function concernsTest(
   if (isRequested) return !failure.failsAssertion
   if (contradictsFixedParameters(scenario, failure.plan)) return false
   const hasLostProperty = (isCertain || isOrphaned) && !hasProperty(declared, failure)
-  return hasLostProperty || isUnderTest(scenario, failure)
+  return (
+    hasLostProperty || [...scenario.holds, noCrash].some(({ name }) => name === failure.property)
+  )
 }
 
 function getRole({ isCertain, isRequested, isOrphaned }: SelectedFailure): FailureToReplay['role'] {
   if (isRequested) return 'requested'
   if (isCertain) return 'own'
   return isOrphaned ? 'orphaned' : 'uncertain'
-}
-
-function isUnderTest(scenario: Scenario, { plan, property }: FailureRecord): boolean {
-  return (
-    [...scenario.holds, noCrash].some(({ name }) => name === property) &&
-    !isExpectedIn(scenario, plan, property)
-  )
 }
 
 /** @param path `undefined` for a token. */

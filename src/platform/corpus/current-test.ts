@@ -126,7 +126,8 @@ function findMochaTest(): CurrentTest | undefined {
   if (mochaRunnable === undefined) return undefined
   const test = mochaRunnable.type === 'test' ? mochaRunnable : undefined
   const args = process.argv.slice(2)
-  const isFlag = (arg = '') => arg.startsWith('-')
+  // The command has a filter of its own.
+  const isFlag = (arg: string) => /^-(?!-f?grep|[fg]$)/.test(arg)
   return {
     runner: 'mocha',
     file: mochaRunnable.file ?? '',
@@ -136,7 +137,7 @@ function findMochaTest(): CurrentTest | undefined {
     fileRun: process,
     attempt: `${mochaRunnable.currentRetry()}`,
     // The other arguments select test files.
-    flags: args.filter((arg, index) => isFlag(arg) || isFlag(args[index - 1])),
+    flags: args.filter((arg, index) => isFlag(arg.startsWith('-') ? arg : (args[index - 1] ?? ''))),
   }
 }
 

@@ -9,6 +9,7 @@ import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import type { Run } from '../../simulator/simulation/simulation.ts'
 import { readFailure } from './corpus.ts'
 import { describeHostDifferences } from './host.ts'
+import { findOtherRegion, formatRegion } from './region/region.ts'
 import { isToken, parseToken } from './token.ts'
 
 /** A failing run ends with its violation, and with the crash of a node that threw. */
@@ -44,11 +45,14 @@ export function formatFailureName({ path }: { readonly path?: string | undefined
 export function describePassingReplay(named: NamedFailure, run: Run, stale?: string): Diagnostic {
   const { path, failure } = named
   const name = formatFailureName(named)
+  const region = findOtherRegion(failure)
   const sentences = stale
     ? [`the ${name} is stale: ${stale}.`, compareRuns(failure, run), staleAdvice]
     : [
         `the ${name} does not recur.`,
         describeHostDifferences(failure),
+        region &&
+          `It was replayed with ${formatRegion(region)}, but a module that loaded before lightcone has this machine's settings.`,
         compareRuns(failure, run),
         passingAdvice,
       ]

@@ -190,6 +190,19 @@ it('a saved failure of a swarm is replayed only for parameters that can draw it'
   expectFailure(swarm, 'saved before')
   expectFailure(withParameters(swarm, { limit: 7 }), 'saved before')
   expectPass(withParameters(swarm, { limit: 9 }))
+  // A scenario without parameters cannot run that plan, although it has a property of that name.
+  const source = readFileSync(join(root, 'swarm.ts'), 'utf8')
+  writeFileSync(
+    join(root, 'plain.ts'),
+    source
+      .replace(/scenario\(\{ limit.*/, 'scenario(((limit) => ({')
+      .replace(/swarm:.*/, '')
+      .replace("'Swarm'", "'Plain'")
+      .replace(/\}\)\)$/, '}))(9))'),
+  )
+  const plain = await load(root, 'plain.ts')
+  rmSync(join(root, 'swarm.ts'))
+  expectPass(plain)
 })
 
 it('a shrunk failure is skipped if other parameters add a node that its plan lacks', {
