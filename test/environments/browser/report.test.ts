@@ -156,6 +156,7 @@ test('a shrunk failure shows its causal trace, with each line linking to its eve
   const { page, problems } = await openReport(browser, command, args)
   expect(await page.locator('.steps [data-reasons~=fault] .badge').count()).toBeGreaterThan(0)
   await page.getByRole('tab', { name: 'Why' }).click()
+  expect(await page.locator('#panel :is(h3, .properties)').first().textContent()).toBe('Its causes')
   const lines = page.locator('.explanation .story').getByRole('button')
   expect(await lines.count()).toBeGreaterThan(3)
   await lines.first().click()

@@ -12,8 +12,8 @@ import { useViewer } from '../viewer-context.ts'
 import { ReplayCommand } from './replay-command.tsx'
 
 /**
- * Explains the run: properties, the shrunk failure, the plan (seed and faults) and the causes of
- * the selected event.
+ * Explains the run: the causes of the selected event, the properties, the shrunk failure and the
+ * plan (seed and faults).
  */
 export function Why(): JSX.Element {
   const viewer = useViewer()
@@ -24,18 +24,6 @@ export function Why(): JSX.Element {
   const cone = viewer.cone.value
   return (
     <>
-      <Properties />
-      {explanation?.commands.map(({ node, lines }) => (
-        <section key={node}>
-          <h3>Commands at {node}</h3>
-          <pre>{lines.join('\n')}</pre>
-        </section>
-      ))}
-      {explanation && <FailureExplanation failure={explanation} />}
-      <PlanScript />
-      {notLive !== null && (
-        <p>What-if changes need the scenario's code, which this page lacks. {notLive}</p>
-      )}
       <section>
         <h3>Its causes</h3>
         <p>
@@ -78,6 +66,18 @@ export function Why(): JSX.Element {
           })}
         </ol>
       </section>
+      <Properties />
+      {explanation?.commands.map(({ node, lines }) => (
+        <section key={node}>
+          <h3>Commands at {node}</h3>
+          <pre>{lines.join('\n')}</pre>
+        </section>
+      ))}
+      {explanation && <FailureExplanation failure={explanation} />}
+      <PlanScript />
+      {notLive !== null && (
+        <p>What-if changes need the scenario's code, which this page lacks. {notLive}</p>
+      )}
       <ReplayCommand />
     </>
   )
