@@ -302,6 +302,8 @@ test('one action splits the servers two and three, or as the user chooses', asyn
   expect(await page.getByLabel('Actions so far').locator('li').count()).toBe(1)
   for (const name of ['Partition…', 'n2', 'n5', 'Split']) await click(name)
   expect(await readSides()).toEqual(['n1 n5', 'n2 n3 n4'])
+  await click('Partition…')
+  await expect.poll(() => readAll('[aria-label="Side 1"] button')).toEqual(['n1', 'n5'])
 })
 
 test("Raft shows votes, the outcomes of replies, and the leader's progress", async () => {

@@ -2,15 +2,18 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { Button } from '../controls/button.tsx'
 import type { LiveStage } from './live-stage.ts'
+import { findSides } from './stage-layout.ts'
 
-/** Assigns each node to one of two sides. At first, the left has the smaller half of the servers and of the clients. */
+/** Assigns each node to one of two sides. Without a partition, the left has the smaller half of the servers and of the clients. */
 export function PartitionForm({ playground }: { playground: LiveStage }): JSX.Element {
   const nodes = playground.nodes.value
   const takeHalf = (areClients: boolean) => {
     const group = nodes.filter(({ client }) => client === areClients)
-    return group.slice(0, group.length >> 1).map(({ id }) => id)
+    return group.slice(0, group.length >> 1)
   }
-  const [left, setLeft] = useState([...takeHalf(false), ...takeHalf(true)])
+  const cuts = playground.session.run.listCutLinks()
+  const [first = [...takeHalf(false), ...takeHalf(true)]] = findSides(nodes, cuts)
+  const [left, setLeft] = useState(first.map(({ id }) => id))
   const ids = nodes.map(({ id }) => id)
   const sides = [true, false].map((isLeft) => ids.filter((id) => left.includes(id) === isLeft))
   const move = (id: string) =>

@@ -112,7 +112,7 @@ function layOutRows(
  * Groups the nodes that have a cut link, so that no message passes between groups. Returns none if
  * that gives one group or covers at most half of the servers: lines then show the cuts better.
  */
-function findSides(nodes: readonly StageNode[], cuts: readonly Link[]): StageNode[][] {
+export function findSides(nodes: readonly StageNode[], cuts: readonly Link[]): StageNode[][] {
   const cutKeys = new Set(cuts.map((link) => link.join('\n')))
   const isCut = (a: StageNode, b: StageNode) =>
     cutKeys.has(`${a.id}\n${b.id}`) && cutKeys.has(`${b.id}\n${a.id}`)
