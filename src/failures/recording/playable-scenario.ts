@@ -9,6 +9,7 @@ import type { Parameters, Scenario } from '../../simulator/simulation/scenario/s
 import { Simulation } from '../../simulator/simulation/simulation.ts'
 import type { TraceEvent } from '../../simulator/trace/journal.ts'
 import { explain } from '../explain/explain.ts'
+import { budgetAdvice } from '../explain/needed-faults.ts'
 import type { FailureRecord } from '../replay/failure-record.ts'
 import { narrateFailure } from './bug-story.ts'
 import { createFailureRecord, type FailureSource } from './create-failure-record.ts'
@@ -187,7 +188,9 @@ export class PlayableScenario {
     const explained =
       property === null
         ? null
-        : toExplainedFailure(explain(this.scenario, plan, property, { stop }), recording)
+        : adviseSaving(
+            toExplainedFailure(explain(this.scenario, plan, property, { stop }), recording),
+          )
     return {
       origin: { ...this.source, commands: [], notLive: null, explained },
       recording,
@@ -195,6 +198,13 @@ export class PlayableScenario {
       live: checked,
     }
   }
+}
+
+/** A page has no budget that its reader could raise. */
+function adviseSaving({ overview, ...failure }: ExplainedFailure): ExplainedFailure {
+  const advice = 'to find out, choose Save at the violation, and run the command below that button'
+  const introduction = overview.introduction!.map((text) => text.replace(budgetAdvice, advice))
+  return { ...failure, overview: { ...overview, introduction } }
 }
 
 /** Offers one more operation from a client's generator, if its operations have a start time. */

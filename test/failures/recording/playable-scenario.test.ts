@@ -122,3 +122,13 @@ it('a property counts as exercised only once it could have failed', () => {
   expect(session.run.simulation.history).toMatchObject([{ outcome: 'ok' }])
   expect(session.listExercised()).not.toContain(name)
 })
+
+it('an explanation that runs out of time advises what the page offers', () => {
+  const playable = gallery[2]!
+  const story = playable.createBugStory('votes-before-logging')
+  const session = playable.start({ seed: '1', plan: story.plan })
+  session.advance(seconds(5))
+  const { at, property } = session.violations[0]!
+  const { origin } = playable.createTrace(session, session.getPlan(at), property, () => true)
+  expect(origin.explained!.overview.introduction![0]).toMatch(/^Time ran out.*choose Save/)
+})
