@@ -1,5 +1,5 @@
 import { listDelays } from '../../search/fault-model/link-table.ts'
-import type { Operation } from '../../simulator/checkers/history.ts'
+import { getClientName, type Operation } from '../../simulator/checkers/history.ts'
 import { serialize } from '../../simulator/data/serialize.ts'
 import { Random } from '../../simulator/kernel/random.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
@@ -30,7 +30,8 @@ export interface Offer {
   readonly refusal?: string
 }
 
-type ListedOperation = Pick<Operation, 'process' | 'input' | 'returned'> & Partial<Operation>
+type ListedOperation = Pick<Operation, 'process' | 'input' | 'returned'> &
+  Partial<Operation> & { readonly isAbandoned?: boolean }
 
 /** What a scenario's file exports as `lecture`. Its parameter `bug` plants a bug. */
 interface Lecture {
@@ -144,7 +145,7 @@ export class PlayableScenario {
     const requests = session.listRequests()
     const waiting = requests.filter((request, index) => {
       const { node, operation } = request
-      const begun = history.filter(({ process }) => process.split('#')[0] === node).length
+      const begun = history.filter(({ process }) => getClientName(process) === node).length
       // The user's own client may record no operations.
       if (!('input' in operation) || (begun === 0 && scenario.nodes[node]!.definition.isUserKind))
         return false
@@ -152,7 +153,20 @@ export class PlayableScenario {
       return plan.operations[node]!.length - remaining >= begun
     })
     return [
-      ...history,
+      ...history.map((operation, index) => {
+        const node = getClientName(operation.process)
+        // A shipped workload has one operation at a time, and a timer while it waits for the result.
+        const isShipped =
+          plan.operations[node]?.length && !scenario.nodes[node]!.definition.isUserKind
+        const isLast =
+          history.findLastIndex(({ process }) => getClientName(process) === node) === index
+        const isOver = !isLast || session.run.listTimers(node).length === 0
+        return {
+          ...operation,
+          process: node,
+          isAbandoned: Boolean(isShipped) && isOver && operation.returned === null,
+        }
+      }),
       ...waiting.map(({ node, operation }) => ({
         process: node,
         input: operation.input,

@@ -132,3 +132,22 @@ it('an explanation that runs out of time advises what the page offers', () => {
   const { origin } = playable.createTrace(session, session.getPlan(at), property, () => true)
   expect(origin.explained!.overview.introduction![0]).toMatch(/^Time ran out.*choose Save/)
 })
+
+it('a client gives up a request to a crashed coordinator, and keeps its name', () => {
+  const playable = gallery[2]!
+  const session = playable.start({ seed: '1' })
+  const pay = () => session.perform(findOffer(playable, session, 'Pay 10 north → south').action)
+  const list = () => playable.listOperations(session).map((it) => [it.process, it.isAbandoned])
+  session.perform({ type: 'crash', node: 'coordinator' })
+  pay()
+  session.advance(ms(100))
+  expect(list()).toEqual([['client', false]])
+  session.advance(seconds(2))
+  expect(list()).toEqual([['client', true]])
+  pay()
+  session.advance(session.now + ms(100))
+  expect(list()).toEqual([
+    ['client', true],
+    ['client', false],
+  ])
+})

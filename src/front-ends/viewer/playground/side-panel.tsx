@@ -40,7 +40,7 @@ export function SidePanel({ playground }: Props): JSX.Element {
       {violation && <ViolationCard playground={playground} violation={violation} />}
       <ProtocolPanels nodes={playground.nodes.value} views={views} format={formatField} />
       <ul aria-label="Requests">
-        {operations.map(({ process, input, outcome, output, returned }, index) => (
+        {operations.map(({ process, input, outcome, output, returned, isAbandoned }, index) => (
           <li key={index}>
             <b>{process}</b>{' '}
             {(isObject(input) ? Object.values(input) : [input ?? ''])
@@ -48,7 +48,7 @@ export function SidePanel({ playground }: Props): JSX.Element {
               .join(' ')}
             {' → '}
             {returned === null
-              ? 'no answer yet'
+              ? `no answer${isAbandoned ? '; the client gave up' : ' yet'}`
               : `${outcome} ${output == null ? '' : shortJson(output, 40)}`}
           </li>
         ))}
