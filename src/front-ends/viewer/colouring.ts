@@ -43,10 +43,6 @@ export class Colouring {
       getFlightHue: () => 0,
     }
   })
-  /** What the run calls its epochs, such as `term`. */
-  readonly epochName = computed(() =>
-    this.hues.value.by === 'epoch' ? this.hues.value.name : null,
-  )
   private readonly fieldMarksCache = new WeakMap<
     ShownRun,
     { field: Field; marks: readonly LaneMark[][] }

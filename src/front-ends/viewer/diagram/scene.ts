@@ -37,8 +37,6 @@ export interface Scene {
   readonly marks: readonly (readonly LaneMark[])[] | null
   /** The first entry at which a what-if run differs from its baseline. */
   readonly divergence: number | null
-  /** What the run calls its epochs, such as `term`; `null` if its messages have none. */
-  readonly epochName: string | null
 }
 
 /** A scene that is being painted, with its canvas and the labels placed so far. */

@@ -132,7 +132,6 @@ export function Track({
       folding: folding.value,
       marks: viewer.colours.getLaneMarks(currentRun.value),
       divergence: runs.divergence.value,
-      epochName: viewer.colours.epochName.value,
     }
   })
   const markers = useSignal<readonly StepMarker[]>([])

@@ -1,5 +1,6 @@
 import type { RecordedNode } from '../../../failures/recording/recording.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
+import { findEpochName } from '../../../simulator/trace/epochs.ts'
 import type { NodeStatus } from '../../../simulator/trace/node-status.ts'
 import type { ShownRun } from './shown-run.ts'
 
@@ -10,16 +11,23 @@ export interface LaneMark extends NodeStatus {
   readonly entry: number
   /** Set if no role follows it at once: the node has none then, or its state was not recorded. */
   readonly end?: { readonly at: Micros; readonly entry: number; readonly isUnrecorded: boolean }
+  /** What the node's protocol calls its epochs, such as `term`. */
+  readonly epochName?: string | null
   /** Hue index. Defaults to the epoch's hue. */
   readonly colour?: number
 }
 
 /** Each node's roles over time, found by replaying the whole run once, or in its recorded states. */
 export function computeLaneMarks(
-  { timeline, rewinder, recording }: ShownRun,
+  { timeline, rewinder, recording, flights }: ShownRun,
   getStatus: (node: RecordedNode, state: unknown) => NodeStatus | null,
 ): LaneMark[][] {
   const marks: LaneMark[][] = recording.nodes.map(() => [])
+  const epochNames = recording.nodes.map(({ kind }) => {
+    const sent = flights.filter(({ from }) => recording.nodes[from]?.kind === kind)
+    // The message of a nested protocol is wrapped in one of its host.
+    return findEpochName(sent.flatMap(({ message }) => [message, Object(message).message]))
+  })
   /** @param status `undefined` if the node's state was not recorded. */
   const update = (node: number, entry: number, status: NodeStatus | null | undefined) => {
     const own = marks[node]!
@@ -27,7 +35,7 @@ export function computeLaneMarks(
     const current = own.at(-1)?.end ? undefined : own.at(-1)
     if (status) {
       if (current?.role !== status.role || current.epoch !== status.epoch)
-        own.push({ ...status, from: at, entry })
+        own.push({ ...status, from: at, entry, epochName: epochNames[node] ?? null })
     } else if (current !== undefined)
       own[own.length - 1] = { ...current, end: { at, entry, isUnrecorded: status === undefined } }
   }

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import raftWorld from '../../../../scenarios/raft/leader-crashes.ts'
+import bank from '../../../../scenarios/sharded-bank/a-shard-joins-under-chaos.ts'
 import { liveScenario } from '../../../../src/failures/recording/live-scenario.ts'
 import { listFieldChanges } from '../../../../src/front-ends/viewer/model/field-changes.ts'
 import { computeLaneMarks, findMarkAt } from '../../../../src/front-ends/viewer/model/lane-marks.ts'
@@ -93,4 +94,13 @@ it.each([
   [{ count: 1 }, null],
 ])('infers the role and term of n1 from %j', (state, status) => {
   expect(inferStatus(state, 'n1')).toEqual(status)
+})
+
+it('each protocol of a composed system has its own name for an epoch', () => {
+  const live = liveScenario(bank, null)
+  const run = createShownRun('', live.record({ ...planOf(bank, 1), until: ms(500) }), live)
+  const marks = computeLaneMarks(run, (_node, state) => inferStatus(state))
+  const findName = (id: string) =>
+    marks[run.recording.nodes.findIndex((it) => it.id === id)]![0]!.epochName
+  expect(['m1', 'a1'].map(findName)).toEqual(['ballot', 'term'])
 })

@@ -38,10 +38,10 @@ export const finalRoleLength = 24
 
 /** Returns the possible labels of a role, longest first, and their style. */
 export function formatRole(
-  { role, epoch, isEmphasized }: LaneMark,
-  { epochName, colours }: Pick<Scene, 'epochName' | 'colours'>,
+  { role, epoch, epochName, isEmphasized }: LaneMark,
+  { colours }: Pick<Scene, 'colours'>,
 ): { texts: string[]; style: LabelStyle } {
-  const named = epochName === null ? [] : [`${role}, ${epochName} ${epoch}`]
+  const named = epochName ? [`${role}, ${epochName} ${epoch}`] : []
   return {
     texts: epoch === '' ? [role] : [...named, `${role} · ${epoch}`],
     style: isEmphasized ? { colour: colours.ink, isBold: true } : {},

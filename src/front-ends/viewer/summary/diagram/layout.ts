@@ -3,6 +3,7 @@
 // the requests below the lane of their client. The lanes share the height that remains.
 
 import { groupBy, sortBy } from '../../../../simulator/data/collections.ts'
+import { getEpoch } from '../../../../simulator/trace/epochs.ts'
 import type { Colours } from '../../diagram/colours.ts'
 import { layOutLanes } from '../../diagram/lanes.ts'
 import { cutAtWord, measureText } from '../../diagram/paint/labels.ts'
@@ -47,7 +48,7 @@ export interface Layout {
 }
 
 /** What the layout needs to know of the page. Lengths are in diagram pixels. */
-export type Appearance = Pick<Scene, 'width' | 'colours' | 'getColour' | 'marks' | 'epochName'> & {
+export type Appearance = Pick<Scene, 'width' | 'colours' | 'getColour' | 'marks'> & {
   readonly height: number
 }
 
@@ -259,7 +260,7 @@ function findOperationStep({ run, steps }: Contents, index: number): number {
 /** The colours of types say nothing about real code, whose messages are all packets or calls. */
 function getColour(scene: Scene, flight: StepFlight): string {
   if (flight.isHit) return scene.colours.bad
-  const isTyped = scene.epochName !== null || flight.name === flight.message.type
+  const isTyped = getEpoch(flight.message) !== '' || flight.name === flight.message.type
   return isTyped ? scene.getColour(flight) : scene.colours.hues[0]!
 }
 

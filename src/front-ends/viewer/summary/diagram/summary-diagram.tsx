@@ -111,7 +111,6 @@ function useLayout(
       colours: { ...colours.value, zoom },
       getColour: (flight) => hues[getFlightHue(flight)]!,
       marks: viewer.colours.marks.value.get(run) ?? null,
-      epochName: viewer.colours.epochName.value,
     })
   })
 }

@@ -41,7 +41,6 @@ function draw(run: ShownRun, summary: FailureSummary) {
     colours: { hues: [''], zoom: 1 } as Colours,
     getColour: () => '',
     marks: computeLaneMarks(run, ({ id }, state) => inferStatus(state, id)),
-    epochName: 'term',
   })
   const labels = paintSummary(canvas, layout)
   return {
