@@ -92,6 +92,7 @@ export class ModuleLoader {
         const [namespace] = await (module.compiled.isModule
           ? this.importAsync(step.value, module, true)
           : this.requireAsync(step.value, module))
+        this.checkImportedNames(step.value, module, namespace)
         step = await body!.next(namespace)
       }
       module.loaded = true
@@ -108,17 +109,31 @@ export class ModuleLoader {
       if (module.compiled.hasTopLevelAwait)
         throw new Error(`${path} has a top-level await, so require() cannot load it; use import.`)
       const body = this.start(module) as Generator<string, void, unknown> | undefined
-      for (let step = body?.next(); step?.done === false;)
-        step = body!.next(
-          module.compiled.isModule
-            ? this.importSync(step.value, module)
-            : this.requireSync(step.value, module),
-        )
+      for (let step = body?.next(); step?.done === false;) {
+        const namespace = module.compiled.isModule
+          ? this.importSync(step.value, module)
+          : this.requireSync(step.value, module)
+        this.checkImportedNames(step.value, module, namespace)
+        step = body!.next(namespace)
+      }
       module.loaded = true
     } finally {
       if (!module.loaded) delete this.modules[path]
     }
     return module
+  }
+
+  /** @throws CompileError if a module uses a name that a compiled module does not export. */
+  private checkImportedNames(specifier: string, from: LoadedModule, namespace: unknown): void {
+    const name = listReadNames(specifier, from.compiled).find((it) => !(it in Object(namespace)))
+    if (name === undefined || importLightcone(specifier, null) !== undefined) return
+    const { path } = findTarget(specifier, from, from.compiled.isModule ? 'import' : 'require')
+    const { loaded, compiled, exports } = this.modules[path] ?? {}
+    // A module in an import cycle, or one of CommonJS, may still add exports.
+    if (!loaded || !exports?.__esModule || !(compiled?.isModule || isTypeScript(path))) return
+    const { line, column } = locateImport(specifier, from)!
+    const message = `The requested module '${specifier}' does not provide an export named '${name}'`
+    throw new CompileError(message, from.filename, line, column)
   }
 
   private async importAsync(
@@ -265,11 +280,8 @@ function createFunction(
  * Resolves an import, and decides whether Node.js or this loader runs the file.
  * @throws Error if the specifier cannot be resolved.
  */
-function findTarget(
-  specifier: string,
-  { filename, compiled }: LoadedModule,
-  kind: ImportKind,
-): Target {
+function findTarget(specifier: string, from: LoadedModule, kind: ImportKind): Target {
+  const { filename, compiled } = from
   if (Module.isBuiltin(specifier) || specifier.startsWith('data:'))
     return { path: specifier, isNative: true }
   const importer = { path: filename, aliases: compiled.aliases }
@@ -278,12 +290,8 @@ function findTarget(
   if (path === null) {
     const code = `${kind === 'import' ? 'ERR_' : ''}MODULE_NOT_FOUND`
     const error = Object.assign(new Error(`Cannot find module '${specifier}'`), { code })
-    // The module is suspended at a static import, and so is not on the stack.
-    const offset = compiled.code.indexOf(`yield ${JSON.stringify(specifier)}`)
-    if (offset >= 0) {
-      const { line, column } = findSourcePosition(filename, findPosition(compiled.code, offset))
-      error.stack = `${error}\n    at ${filename}:${line}:${column}`
-    }
+    const position = locateImport(specifier, from)
+    if (position) error.stack = `${error}\n    at ${filename}:${position.line}:${position.column}`
     throw error
   }
   const isProjectFile =
@@ -293,6 +301,22 @@ function findTarget(
   // A package of the same workspace is edited like the project's own files.
   if (isNative && !isInstalled(path)) reportInput(path, true)
   return { path, isNative }
+}
+
+/** A module that is suspended at a static import is not on the stack. */
+function locateImport(specifier: string, { filename, compiled: { code } }: LoadedModule) {
+  const offset = code.indexOf(`yield ${JSON.stringify(specifier)}`)
+  return offset < 0 ? null : findSourcePosition(filename, findPosition(code, offset))
+}
+
+/** Lists the imports that are certainly values. A re-export or decorator metadata may be a type. */
+function listReadNames(specifier: string, { code, importedNames }: CompiledFile): string[] {
+  if (!getField(importedNames, specifier)) return []
+  const link = `const (\\w+_\\d+) = [\\w(]*yield ${RegExp.escape(JSON.stringify(specifier))}`
+  return [...code.matchAll(new RegExp(link, 'g'))].flatMap(([, variable]) => {
+    const read = `(?<!default = |"undefined" && |typeof )\\b${variable}\\.([\\w$]+)(?![\\w$]|; } }\\))`
+    return [...code.matchAll(new RegExp(read, 'g'))].map(([, name]) => name!)
+  })
 }
 
 /**
