@@ -25,7 +25,6 @@ interface PlannedFault {
 
 const faultsNamedMax = 12
 const timingsNamedMax = 3
-export const budgetAdvice = 'a larger budget may find out'
 
 export function describeNeededFaults(
   scenario: Scenario,
@@ -50,7 +49,7 @@ export function describeNeededFaults(
   const phrases = [...groups.values()].map((group) => describeGroup(group, graph))
   if (phrases.length === 0)
     return isStopped
-      ? `Time ran out before any fault was shown to be necessary; ${budgetAdvice}.`
+      ? 'Time ran out before any fault was shown to be necessary; a larger budget, as in `lightcone explain --budget 5m`, may find out.'
       : `No single fault or delay of the counterexample is necessary; they ${isComplete ? 'may only change the timing' : 'replace each other'}.`
   const { length } = phrases.splice(faultsNamedMax)
   if (length > 0) phrases.push('and more')

@@ -9,7 +9,6 @@ import type { Parameters, Scenario } from '../../simulator/simulation/scenario/s
 import { Simulation } from '../../simulator/simulation/simulation.ts'
 import type { TraceEvent } from '../../simulator/trace/journal.ts'
 import { explain } from '../explain/explain.ts'
-import { budgetAdvice } from '../explain/needed-faults.ts'
 import type { FailureRecord } from '../replay/failure-record.ts'
 import { narrateFailure } from './bug-story.ts'
 import { createFailureRecord, type FailureSource } from './create-failure-record.ts'
@@ -30,8 +29,7 @@ export interface Offer {
   readonly refusal?: string
 }
 
-type ListedOperation = Pick<Operation, 'process' | 'input' | 'returned'> &
-  Partial<Operation> & { readonly isAbandoned?: boolean }
+type ListedOperation = Pick<Operation, 'process' | 'input' | 'returned'> & Partial<Operation>
 
 /** What a scenario's file exports as `lecture`. Its parameter `bug` plants a bug. */
 interface Lecture {
@@ -153,26 +151,22 @@ export class PlayableScenario {
       return plan.operations[node]!.length - remaining >= begun
     })
     return [
-      ...history.map((operation, index) => {
-        const node = getClientName(operation.process)
-        // A shipped workload has one operation at a time, and a timer while it waits for the result.
-        const isShipped =
-          plan.operations[node]?.length && !scenario.nodes[node]!.definition.isUserKind
-        const isLast =
-          history.findLastIndex(({ process }) => getClientName(process) === node) === index
-        const isOver = !isLast || session.run.listTimers(node).length === 0
-        return {
-          ...operation,
-          process: node,
-          isAbandoned: Boolean(isShipped) && isOver && operation.returned === null,
-        }
-      }),
+      ...history,
       ...waiting.map(({ node, operation }) => ({
         process: node,
         input: operation.input,
         returned: null,
       })),
     ]
+  }
+
+  /** A shipped workload has one operation at a time, and a timer while it waits for the result. */
+  isAbandoned({ run }: PlaySession, { process, invoked }: ListedOperation): boolean {
+    const { history, plan, scenario } = run.simulation
+    const node = getClientName(process)
+    if (!plan.operations[node]?.length || scenario.nodes[node]!.definition.isUserKind) return false
+    const latest = history.findLast((other) => getClientName(other.process) === node)
+    return invoked !== undefined && (invoked < latest!.invoked || run.listTimers(node).length === 0)
   }
 
   createRecord(plan: Plan, property: string): FailureRecord {
@@ -202,9 +196,7 @@ export class PlayableScenario {
     const explained =
       property === null
         ? null
-        : adviseSaving(
-            toExplainedFailure(explain(this.scenario, plan, property, { stop }), recording),
-          )
+        : toExplainedFailure(explain(this.scenario, plan, property, { stop }), recording)
     return {
       origin: { ...this.source, commands: [], notLive: null, explained },
       recording,
@@ -212,13 +204,6 @@ export class PlayableScenario {
       live: checked,
     }
   }
-}
-
-/** A page has no budget that its reader could raise. */
-function adviseSaving({ overview, ...failure }: ExplainedFailure): ExplainedFailure {
-  const advice = 'to find out, choose Save at the violation, and run the command below that button'
-  const introduction = overview.introduction!.map((text) => text.replace(budgetAdvice, advice))
-  return { ...failure, overview: { ...overview, introduction } }
 }
 
 /** Offers one more operation from a client's generator, if its operations have a start time. */

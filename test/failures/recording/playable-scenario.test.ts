@@ -123,31 +123,30 @@ it('a property counts as exercised only once it could have failed', () => {
   expect(session.listExercised()).not.toContain(name)
 })
 
-it('an explanation that runs out of time advises what the page offers', () => {
+it('an explanation that runs out of time names the command that has a budget', () => {
   const playable = gallery[2]!
   const story = playable.createBugStory('votes-before-logging')
   const session = playable.start({ seed: '1', plan: story.plan })
   session.advance(seconds(5))
   const { at, property } = session.violations[0]!
   const { origin } = playable.createTrace(session, session.getPlan(at), property, () => true)
-  expect(origin.explained!.overview.introduction![0]).toMatch(/^Time ran out.*choose Save/)
+  expect(origin.explained!.overview.introduction![0]).toMatch(
+    /^Time ran out.*lightcone explain --budget/,
+  )
 })
 
-it('a client gives up a request to a crashed coordinator, and keeps its name', () => {
+it('a client gives up a request to a crashed coordinator', () => {
   const playable = gallery[2]!
   const session = playable.start({ seed: '1' })
   const pay = () => session.perform(findOffer(playable, session, 'Pay 10 north → south').action)
-  const list = () => playable.listOperations(session).map((it) => [it.process, it.isAbandoned])
+  const list = () => playable.listOperations(session).map((it) => playable.isAbandoned(session, it))
   session.perform({ type: 'crash', node: 'coordinator' })
   pay()
   session.advance(ms(100))
-  expect(list()).toEqual([['client', false]])
+  expect(list()).toEqual([false])
   session.advance(seconds(2))
-  expect(list()).toEqual([['client', true]])
+  expect(list()).toEqual([true])
   pay()
   session.advance(session.now + ms(100))
-  expect(list()).toEqual([
-    ['client', true],
-    ['client', false],
-  ])
+  expect(list()).toEqual([true, false])
 })

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact'
+import { getClientName } from '../../../simulator/checkers/history.ts'
 import { isObject } from '../../../simulator/data/kind.ts'
 import { serialize } from '../../../simulator/data/serialize.ts'
 import { formatTime } from '../../../simulator/kernel/time.ts'
@@ -40,15 +41,15 @@ export function SidePanel({ playground }: Props): JSX.Element {
       {violation && <ViolationCard playground={playground} violation={violation} />}
       <ProtocolPanels nodes={playground.nodes.value} views={views} format={formatField} />
       <ul aria-label="Requests">
-        {operations.map(({ process, input, outcome, output, returned, isAbandoned }, index) => (
+        {operations.map(({ process, input, outcome, output, returned }, index) => (
           <li key={index}>
-            <b>{process}</b>{' '}
+            <b>{getClientName(process)}</b>{' '}
             {(isObject(input) ? Object.values(input) : [input ?? ''])
               .map((part) => (typeof part === 'string' ? part : shortJson(part, 30)))
               .join(' ')}
             {' → '}
             {returned === null
-              ? `no answer${isAbandoned ? '; the client gave up' : ' yet'}`
+              ? `no answer${playable.isAbandoned(session, operations[index]!) ? '; the client gave up' : ' yet'}`
               : `${outcome} ${output == null ? '' : shortJson(output, 40)}`}
           </li>
         ))}
