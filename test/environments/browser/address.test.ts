@@ -53,6 +53,11 @@ test('the demo says what its bug is, and opens on the line that plants it', asyn
   const code = (await page.locator('.source pre').boundingBox())!
   const { height } = (await page.locator('.source mark').boundingBox())!
   expect(code.height / height).toBeGreaterThan(7)
+  await click(page, 'Summary')
+  await page.locator('.summary-steps .step-head', { hasText: 'partition' }).first().click()
+  await page.getByText('This step has no code of its own.').waitFor()
+  await page.locator('.source h2 button', { hasText: '◆' }).click()
+  await expect.poll(line).toContain('isConfirmed: () => true')
   await page.close()
 })
 

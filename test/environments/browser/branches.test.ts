@@ -125,6 +125,7 @@ test('a lost reply can be made to arrive, in the shrunk run and in the original'
   await expectRepeated(page, 'violated')
   const args = await readArguments(page)
   await page.locator('.steps li', { hasText: 'never gets done' }).getByRole('button').click()
+  await expect.poll(() => page.locator('.source mark').textContent()).toContain('deposit(')
   await page.keyboard.press('e')
   await click(page, 'It arrives')
   expect(await replay([...args, '--without', 'pin#1'])).toEqual(await readShownRun(page))

@@ -97,7 +97,7 @@ test('each switch of the screen is an entry of the history, however fast', async
   await page.waitForSelector('.summary-screen')
 })
 
-test('the code has each location once, leads to imported files, and marks none for a crash', async () => {
+test('the code has each location once, leads to imported files, and is absent for a crash', async () => {
   const page = await open()
   for (const screen of ['Summary', 'Trace']) {
     await click(page, screen)
@@ -110,8 +110,8 @@ test('the code has each location once, leads to imported files, and marks none f
     expect(await page.locator('.source mark').textContent()).toContain('reserve(state, { order }')
   }
   await page.locator('.steps li', { hasText: 'crashes' }).getByRole('button').click()
-  expect(await page.locator('.source h2 button').allTextContents()).toEqual(['stock/warehouse.ts'])
-  expect(await page.locator('.source mark').count()).toBe(0)
+  await page.getByText('This step has no code of its own.').waitFor()
+  expect(await page.locator('.source :is(button, mark)').count()).toBe(0)
 })
 
 test('F has the same stops on both screens, and stops once at each fault of the original', async () => {

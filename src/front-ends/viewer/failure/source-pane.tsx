@@ -2,7 +2,7 @@ import type { JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { splitLocation } from '../../../failures/explain/step-locations.ts'
 import { Button } from '../controls/button.tsx'
-import { findOpeningStep } from '../model/summary-steps.ts'
+import { findOpeningStep, listSenderLocations } from '../model/summary-steps.ts'
 import { useViewer } from '../viewer-context.ts'
 import { addBreaks } from './whole-words.tsx'
 
@@ -18,40 +18,33 @@ export function SourcePane({
   locations: readonly string[]
   summaryIndex: number
 }): JSX.Element | null {
-  const failure = useViewer().embedded.origin.explained
+  const { embedded, runs, cursor } = useViewer()
+  const failure = embedded.origin.explained!
   const code = useRef<HTMLPreElement>(null)
   const [chosen, choose] = useState<string>()
   const [imported, chooseImported] = useState('')
   // A step's text names a file without its folder.
-  const all = [...locations, failure?.overview.source ?? []].flat()
+  const all = [...locations, failure.overview.source ?? []].flat()
   const complete = (short: string) => all.find((other) => other.endsWith(`/${short}`)) ?? short
-  const failedAt = failure?.overview.source && complete(failure.overview.source)
-  // A step without code, such as a crash, falls back to the failure, or to the code of its node.
-  const located = failure?.overview.steps.filter(({ source }) => source) ?? []
-  const ownNode = failure?.overview.steps[summaryIndex]?.node
-  const fallback =
-    locations.length === 0 && !failedAt
-      ? (located.findLast(({ node }) => node === ownNode) ?? located.at(-1))?.source
-      : undefined
-  const planted = failure?.bugs.flatMap(({ source }) => source ?? []) ?? []
+  const failedAt = failure.overview.source && complete(failure.overview.source)
+  const planted = failure.bugs.flatMap(({ source }) => source ?? [])
+  const isOpening = summaryIndex === findOpeningStep(failure.overview)
+  const step = failure.overview.steps[summaryIndex]
+  const event = step?.event ?? cursor.value
+  const sent = locations.length === 0 ? listSenderLocations(failure, runs.explained!, event) : []
+  const own = [...locations, ...sent].map(complete)
   // A bug that only omits something may mark no step, and the page still opens on its line.
-  const showsBug =
-    failure !== null &&
-    (failure.overview.steps[summaryIndex]?.departure !== undefined ||
-      summaryIndex === findOpeningStep(failure.overview))
-  const formatChoice = (choice: string) => {
-    if (planted.includes(choice)) return `◆ ${choice}`
-    if (choice === failedAt) return `✗ ${choice}`
-    return choice === fallback ? splitLocation(choice).file : choice
-  }
-  const own = [...locations.map(complete), failedAt ?? fallback ?? '']
-  const choices = [...new Set(showsBug ? [...planted, ...own] : [...own, ...planted])].filter(
-    (choice) => {
-      const { file, line } = splitLocation(choice)
-      return failure?.sources[file]?.[line] !== undefined
+  const bugs = isOpening || step?.departure !== undefined ? planted : []
+  const relevant = [...bugs, ...own, isOpening ? failedAt : null]
+  const choices = [...new Set([...relevant, failedAt, ...planted])].filter(
+    (choice): choice is string => {
+      const { file, line } = splitLocation(choice ?? '')
+      return failure.sources[file]?.[line] !== undefined
     },
   )
-  const selected = chosen ?? choices[0]
+  const formatChoice = (choice: string) =>
+    `${planted.includes(choice) ? '◆ ' : choice === failedAt ? '✗ ' : ''}${choice}`
+  const selected = chosen ?? choices.find((choice) => relevant.includes(choice)) ?? ''
   const location = imported === '' ? selected : `${imported}:1`
   useLayoutEffect(() => {
     const marked = code.current?.querySelector<HTMLElement>('.located')
@@ -66,17 +59,16 @@ export function SourcePane({
     observer.observe(pane)
     return () => observer.disconnect()
   }, [location])
-  if (location === undefined) return null
+  if (Object.keys(failure.sources).length === 0) return null
   const { file, line: markedLine } = splitLocation(location)
-  const isMarked = imported === '' && location !== fallback
-  const imports = failure!.imports?.[splitLocation(selected!).file] ?? []
-  const lines = failure!.sources[file]!
+  const imports = failure.imports?.[splitLocation(selected).file] ?? []
+  const lines = failure.sources[file] ?? {}
   // The file may have further excerpts, with gaps between them.
   let first = markedLine
   while (first - 1 in lines) first--
   const rows: JSX.Element[] = []
   for (let line = first; line in lines; line++) {
-    const Line = isMarked && line === markedLine ? 'mark' : 'span'
+    const Line = imported === '' && line === markedLine ? 'mark' : 'span'
     rows.push(
       <Line key={line} data-line={line} class={line === markedLine ? 'located' : undefined}>
         {addBreaks(lines[line]!)}
@@ -115,7 +107,7 @@ export function SourcePane({
       </h2>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, so the keyboard must reach it */}
       <pre ref={code} tabIndex={0}>
-        {rows}
+        {location === '' ? <span>This step has no code of its own.</span> : rows}
       </pre>
     </section>
   )
