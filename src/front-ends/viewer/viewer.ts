@@ -71,8 +71,6 @@ export class Viewer {
   )
   /** Node states at the cursor; `null` if the page does not embed the scenario's code. */
   readonly nodeStates: ReadonlySignal<readonly NodeSnapshot[] | null>
-  /** The states to diff against. */
-  readonly comparisonStates: ReadonlySignal<readonly NodeSnapshot[] | null>
   /** The trace hashes of the recorded runs, as far as this browser has recomputed them. */
   readonly replayHashes = signal<ReadonlyMap<ShownRun, string>>(new Map())
   /** The linearization or cycle drawn over the diagram while the History panel is open. */
@@ -131,11 +129,6 @@ export class Viewer {
     /** The simulation step of the selected entry. */
     const step = computed(() => run.value.timeline.entrySteps[this.cursor.value] ?? 0)
     this.nodeStates = computed(() => this.runs.getStatesAfter(step.value))
-    this.comparisonStates = computed(() => {
-      const other = this.comparedTo.value
-      const otherStep = other === null ? step.value - 1 : run.value.timeline.entrySteps[other]!
-      return otherStep < 0 ? null : this.runs.getStatesAfter(otherStep)
-    })
     this.viewport = new Viewport(this.runs, this.cursor)
     this.colours = new Colouring(this.runs)
     this.steps = embedded.origin.explained?.steps ?? []

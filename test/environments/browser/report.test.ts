@@ -513,6 +513,30 @@ test.for([1280, 390])(
 
 const laptop = { width: 1366, height: 768 }
 
+test('a page with code opens on the line that throws, and has the fields after that step', async () => {
+  command.write(
+    'throwing.ts',
+    `import { defineNode, scenario } from 'lightcone'
+    const counter = defineNode('counter', {
+      initial: () => ({ count: 0 }),
+      boot: (_state, ctx) => ctx.send('a', { type: 'add' }),
+      on: {
+        add(state) {
+          state.count++
+          throw new Error('full')
+        },
+      },
+    })
+    export default scenario({ title: 'Throws', nodes: { a: counter() }, until: 1_000_000 })`,
+  )
+  const args = ['replay', 'throwing.ts', '--seed', '1']
+  const { page, problems } = await openReport(browser, command, args, { hash: '#' })
+  expect(await page.locator('.source mark').textContent()).toContain("throw new Error('full')")
+  expect(await page.locator('.step-fields .changed').textContent()).toBe('count 0 1')
+  expect(problems).toEqual([])
+  await page.close()
+})
+
 test('the keys move through a summary, and the list of keys has only those that work there', async () => {
   const args = ['replay', 'raft/bugs/forgets-its-vote', '--seed', '1']
   const { page } = await openReport(browser, command, args, { ...laptop, hash: '#' })

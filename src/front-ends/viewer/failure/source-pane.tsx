@@ -35,7 +35,10 @@ export function SourcePane({
   const own = [...locations, ...sent].map(complete)
   // A bug that only omits something may mark no step, and the page still opens on its line.
   const bugs = isOpening || step?.departure !== undefined ? planted : []
-  const relevant = [...bugs, ...own, isOpening ? failedAt : null]
+  const { timeline } = runs.explained!
+  const throws =
+    timeline.entryCauses[timeline.listEntries('violation')[0]!] === event && step?.kind !== 'call'
+  const relevant = [...bugs, throws ? failedAt : null, ...own, isOpening ? failedAt : null]
   const choices = [...new Set([...relevant, failedAt, ...planted])].filter(
     (choice): choice is string => {
       const { file, line } = splitLocation(choice ?? '')

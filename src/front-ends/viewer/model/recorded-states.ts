@@ -1,6 +1,20 @@
 import type { Annotations, RecordedState } from '../../../failures/recording/annotations.ts'
 import { listNamedChildren } from '../../../simulator/trace/named-children.ts'
+import type { ShownRun } from './shown-run.ts'
 import { firstAbove } from './timeline.ts'
+
+/** Returns a node's state after an event, or with `back` before it. A page with code recomputes it. */
+export function findState(
+  run: ShownRun,
+  node: string,
+  event: number,
+  back: 0 | 1 = 0,
+): RecordedState | undefined {
+  if (run.rewinder === null)
+    return findRecordedState(run.recording.annotations!, node, event - back)
+  const step = (run.timeline.entrySteps[event] ?? 0) - back
+  return step < 0 ? undefined : run.rewinder.getSnapshots(step).find(({ id }) => id === node)
+}
 
 /** Returns a node's state after an event, if it was recorded. */
 export function findRecordedState(

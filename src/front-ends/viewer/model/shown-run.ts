@@ -24,7 +24,7 @@ export interface ShownRun {
   readonly live: LiveScenario | null
   /** Recomputes node states at any step; `null` without the scenario's code. */
   readonly rewinder: Rewinder | null
-  /** The nodes whose fields the recording has. */
+  /** The nodes whose fields the page can show. */
   readonly nodesWithFields: ReadonlySet<string>
 }
 
@@ -50,6 +50,8 @@ export function createShownRun(
     operations: listOperations(timeline, cited),
     live,
     rewinder: live?.rewinder(recording.plan) ?? null,
-    nodesWithFields: listNodesWithFields(recording.annotations),
+    nodesWithFields: live
+      ? new Set(recording.nodes.map(({ id }) => id))
+      : listNodesWithFields(recording.annotations),
   }
 }

@@ -3,7 +3,7 @@ import { formatCount } from '../../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../../simulator/kernel/time.ts'
 import { shortJson } from '../../../simulator/trace/short-json.ts'
 import { Button } from '../controls/button.tsx'
-import { findRecordedState } from '../model/recorded-states.ts'
+import { findState } from '../model/recorded-states.ts'
 import { useViewer } from '../viewer-context.ts'
 import { NodeState } from './node-state.tsx'
 
@@ -58,12 +58,10 @@ function WatchedField() {
  */
 export function StatePanel(): JSX.Element {
   const viewer = useViewer()
-  const { timeline, recording, nodesWithFields } = viewer.run.value
-  const { annotations } = recording
+  const run = viewer.run.value
+  const { timeline, recording, nodesWithFields, rewinder } = run
   const cursor = viewer.cursor.value
   const event = timeline.event(cursor)
-  const states = viewer.nodeStates.value
-  const comparisonStates = viewer.comparisonStates.value
   const comparedEventIndex = viewer.comparedTo.value
   return (
     <>
@@ -99,30 +97,27 @@ export function StatePanel(): JSX.Element {
         )}
       </p>
       <WatchedField />
-      {states === null && annotations === undefined && (
+      {rewinder === null && recording.annotations === undefined && (
         <p class="empty">States were recorded only for the shrunk run.</p>
       )}
-      {recording.nodes.map(({ id }, index) => {
-        const common = { id, badge: timeline.entryNodes[cursor] === index ? 'here' : undefined }
-        if (states !== null)
-          return (
-            <NodeState
-              key={id}
-              {...common}
-              current={states[index]}
-              before={comparisonStates?.[index]}
-              watch={(path) => {
-                viewer.colours.watchedField.value = { node: index, path }
-              }}
-            />
-          )
+      {recording.nodes.map(({ id }, node) => {
+        const watch = (path: readonly string[]) => {
+          viewer.colours.watchedField.value = { node, path }
+        }
         return (
           nodesWithFields.has(id) && (
             <NodeState
               key={id}
-              {...common}
-              current={findRecordedState(annotations!, id, cursor)}
-              before={findRecordedState(annotations!, id, comparedEventIndex ?? cursor - 1)}
+              id={id}
+              badge={timeline.entryNodes[cursor] === node ? 'here' : undefined}
+              current={findState(run, id, cursor)}
+              before={findState(
+                run,
+                id,
+                comparedEventIndex ?? cursor,
+                comparedEventIndex === null ? 1 : 0,
+              )}
+              watch={rewinder ? watch : undefined}
             />
           )
         )

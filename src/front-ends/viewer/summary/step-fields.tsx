@@ -4,13 +4,14 @@ import { formatRoundedTime } from '../../../failures/explain/event-text.ts'
 import type { SummaryStep } from '../../../failures/explain/summary/row.ts'
 import { listParticipants } from '../../../failures/recording/annotations.ts'
 import { scrollable } from '../controls/scrollable.ts'
-import { findRecordedState } from '../model/recorded-states.ts'
+import { findState } from '../model/recorded-states.ts'
 import { NodeState } from '../panels/node-state.tsx'
 import { useViewer } from '../viewer-context.ts'
 
-/** Each node's fields after a step, if the page has recorded them. */
+/** Each node's fields after a step. */
 export function StepFields({ step }: { step: SummaryStep }): JSX.Element | null {
-  const { recording, timeline, nodesWithFields } = useViewer().runs.explained!
+  const run = useViewer().runs.explained!
+  const { recording, timeline, nodesWithFields } = run
   const columns = useRef<HTMLDivElement>(null)
   useLayoutEffect(() => {
     const frame = columns.current
@@ -31,8 +32,8 @@ export function StepFields({ step }: { step: SummaryStep }): JSX.Element | null 
               <NodeState
                 key={id}
                 id={id}
-                current={findRecordedState(recording.annotations!, id, event)}
-                before={findRecordedState(recording.annotations!, id, event - 1)}
+                current={findState(run, id, event)}
+                before={findState(run, id, event, 1)}
                 badge={participants.has(id) ? formatRoundedTime(timeline.times[event]!) : undefined}
               />
             )
