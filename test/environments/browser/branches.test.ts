@@ -99,6 +99,7 @@ test("a branch of the demo runs to the scenario's end, as on the command line", 
   await expectRepeated(page, 'violated')
   const args = await readArguments(page)
   await openPanel(page, 'What if')
+  await expect.poll(() => page.locator('.removals li').count()).toBe(1)
   await click(page, 'without')
   expect(await page.locator('.run-switch .passed').textContent()).toBe('branch passed')
   expect(await replay([...args, '--without', 'fault#1'])).toEqual(await readShownRun(page))

@@ -8,7 +8,7 @@ import type { PartitionShape } from '../../../simulator/network/partition.ts'
 import { Button } from '../controls/button.tsx'
 import { delayPin, dropPin } from '../model/what-if/changes.ts'
 import { pinSentMessage } from '../model/what-if/pins.ts'
-import { describeRemoval, listRemovals } from '../model/what-if/removals.ts'
+import { describeRemoval, listRemovals, listShorteningPins } from '../model/what-if/removals.ts'
 import { useViewer } from '../viewer-context.ts'
 import { BranchSummary } from './branch-summary.tsx'
 
@@ -130,9 +130,12 @@ export function WhatIf(): JSX.Element {
 function Removals() {
   const viewer = useViewer()
   const run = viewer.run.value
+  const { baseline, explained, changes } = viewer.runs
+  const failure = baseline.value === explained && viewer.embedded.origin.explained
+  const pins = failure ? listShorteningPins(explained.recording.plan, failure.necessary) : []
   // The baseline still has the faults that the branch lacks.
-  const made = new Set(viewer.runs.changes.value.map((change) => serialize(change)))
-  const removals = listRemovals(run.recording.plan).filter((each) => !made.has(serialize(each)))
+  const hidden = new Set([...changes.value, ...pins].map((change) => serialize(change)))
+  const removals = listRemovals(run.recording.plan).filter((each) => !hidden.has(serialize(each)))
   if (removals.length === 0) return null
   return (
     <fieldset class="removals">

@@ -46,6 +46,13 @@ export function listRemovals(plan: Plan): Removal[] {
   ]
 }
 
+/** Lists the pins that only shorten an explained run. Its summary does not count them as faults. */
+export function listShorteningPins(plan: Plan, necessary: readonly string[]): Removal[] {
+  return listScriptEntries(plan)
+    .pin.filter((_, index) => plan.steering && !necessary.includes(`pin#${index + 1}`))
+    .map((entry) => ({ type: 'remove', kind: 'pin', entry }))
+}
+
 /** Describes the entry that is removed. */
 export function describeRemoval(removal: Removal, { live, recording }: ShownRun): string {
   if (removal.kind === 'fault') return describeTimedFault(removal.entry)
