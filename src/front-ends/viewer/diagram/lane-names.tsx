@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import { useRef } from 'preact/hooks'
+import { useEffect, useRef } from 'preact/hooks'
 import type { RecordedNode } from '../../../failures/recording/recording.ts'
 import { Button } from '../controls/button.tsx'
 import { findMarkAt } from '../model/lane-marks.ts'
@@ -46,6 +46,14 @@ export function LaneNames({
   const { y, height, order, laneSpacing, headroom } = lanes
   const hiddenCount = nodes.length - order.length
   const roleWidthMax = measureLaneNames(nodes) * rem - namesWidth.padding
+  const selected = run === viewer.run.value ? run.timeline.entryNodes[viewer.cursor.value]! : -1
+  // The diagram follows the selection, unless playback moves it or a click there has opened a menu.
+  useEffect(() => {
+    if (viewer.isPlaying.value || viewer.menuAnchor.value || !lanes.isShown(selected)) return
+    const track = list.current!.closest('.track')!
+    const offset = y[selected]! * zoom - track.scrollTop - track.clientHeight / 2
+    if (Math.abs(offset) > track.clientHeight / 2 - laneSpacing) track.scrollTop += offset
+  }, [selected, height])
   const onDrag = (event: PointerEvent) => {
     const dragState = dragged.current
     if (dragState === null || Math.abs(event.clientY - dragState.startY) < 6) return
