@@ -214,6 +214,47 @@ test('a click in the diagram selects a step, and the diagram marks the step that
   }
 })
 
+test('of 19 nodes, the first screen has those that act and the faulty line, and the trace follows a step', async () => {
+  command.write(
+    'crowd.ts',
+    `import { always, cluster, defineNode, ms, scenario } from 'lightcone'
+    const replica = defineNode('replica', { initial: () => ({ role: 'follower', term: 1 }) })
+    const gateway = defineNode('gateway', {
+      initial: () => ({ count: 0 }),
+      boot: (_state, ctx) => void (ctx.self === 'gateway1' && ctx.send('gateway2', { type: 'add' })),
+      on: {
+        add(state, _message, ctx) {
+          if (++state.count < 3) ctx.reply({ type: 'add' })
+        },
+      },
+    })
+    export default scenario({
+      title: 'A crowd',
+      nodes: { ...cluster(17, replica()), ...cluster(2, gateway(), 'gateway') },
+      until: ms(500),
+      holds: [always('few', { gateway, replica }, (all) => all.gateway[1].count < 3)],
+    })`,
+  )
+  const page = await open(await writeReport('replay', 'crowd.ts', '--seed', '1'))
+  const lanes = page.locator('.lane-names b')
+  await expect.poll(() => lanes.allTextContents()).toEqual(['gateway1', 'gateway2'])
+  await expect.poll(() => findHiddenParts(page)).toEqual([])
+  await page.getByRole('button', { name: 'Show in the trace' }).click()
+  await expect.poll(() => lanes.count()).toBe(19)
+  const readBoxes = (selector: string) =>
+    page
+      .locator(selector)
+      .evaluateAll((all) => all.map((it) => it.getBoundingClientRect().toJSON()))
+  const isLaneInView = async () =>
+    contains((await readBoxes('.track'))[0], (await readBoxes('.lane-names b')).at(-1))
+  await expect.poll(isLaneInView).toBe(true)
+  await page.getByText('follower · 1').first().waitFor()
+  const texts = await readBoxes('.member text:not(:empty)')
+  const overlap = (a, b) =>
+    a.left < b.right && b.left < a.right && a.top < b.bottom - 1 && b.top < a.bottom - 1
+  expect(texts.filter((a, index) => texts.slice(0, index).some((b) => overlap(a, b)))).toEqual([])
+})
+
 test('each of many faults has a label, a long name is whole, and recorded fields give roles', async () => {
   const { url } = writePageOfTest(
     '',

@@ -236,6 +236,9 @@ export interface NodePosition {
   readonly isCaptionAbove: boolean
 }
 
+/** More servers stand in a grid, where their names have room. */
+const [ringSizeMax, gridColumns] = [12, 4]
+
 /** Servers on a ring, the first at the top; clients in a column to its left. */
 export function layOutNodes(
   nodes: readonly Pick<DrawnNode, 'client'>[],
@@ -254,6 +257,12 @@ export function layOutNodes(
       const spacing = height / clients.length
       const y = spacing * (clients.indexOf(node) + 0.5) - 8
       return { x: left / 2, y, radius: Math.min(14, spacing / 5), isCaptionAbove: false }
+    }
+    if (servers.length > ringSizeMax) {
+      const index = servers.indexOf(node)
+      const x = left + (((index % gridColumns) + 0.5) * (width - left)) / gridColumns
+      const y = (Math.floor(index / gridColumns) * height) / Math.ceil(servers.length / gridColumns)
+      return { x, y: y + radius + 3, radius, isCaptionAbove: false }
     }
     const angle = (2 * Math.PI * servers.indexOf(node)) / servers.length - Math.PI / 2
     return {

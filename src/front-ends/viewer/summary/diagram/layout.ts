@@ -96,19 +96,26 @@ export function layOutSummary(contents: Contents, appearance: Appearance): Layou
 
 /** Spreads the lanes over the height that the rows of faults and operations leave. */
 function fitLanes(
-  { run, firstLanes }: Contents,
+  { run, firstLanes, steps, flights, faults }: Contents,
   height: number,
   faultRows: number,
   operations: ReturnType<typeof layOutOperations>,
 ) {
   const { nodes } = run.recording
+  const isCrowded = nodes.length > uncrowdedLanesMax
+  const active = new Set([
+    ...steps.flatMap(({ node, event }) => [findNode(run, node), run.timeline.entryNodes[event]]),
+    ...flights.flatMap(({ from, to }) => [from, to]),
+    ...faults.flatMap(({ band, entry }) => band?.nodes ?? run.timeline.entryNodes[entry]),
+  ])
+  const idle = nodes.filter((_, node) => !active.has(node) && !operations.has(node))
   return layOutLanes(
     nodes,
     height,
-    { first: firstLanes, hidden: new Set() },
+    { first: firstLanes, hidden: new Set(isCrowded ? idle.map(({ id }) => id) : []) },
     {
       headroom: axisHeight + faultRows * rowHeight + 7,
-      spacingMin: nodes.length > uncrowdedLanesMax ? laneSpacings.crowded : laneSpacings.usual,
+      spacingMin: isCrowded ? laneSpacings.crowded : laneSpacings.usual,
       below: nodes.map((_, node) => countRows(operations.get(node) ?? []) * rowHeight),
       bottomMargin: 0,
     },
@@ -210,6 +217,7 @@ function layOutFaults(contents: Contents, scale: Scale, colours: Colours) {
 /** Returns the bars of each client. An operation that is not evidence has one only if there is room. */
 function layOutOperations(contents: Contents, scale: Scale, colours: Colours) {
   const { run, evidence } = contents
+  const isRoomy = run.recording.nodes.length <= uncrowdedLanesMax
   const intervals = run.operations.flatMap((shown, index) => {
     const { invoked, returned, isCited } = shown
     const left = entryToX(scale, invoked)
@@ -230,7 +238,7 @@ function layOutOperations(contents: Contents, scale: Scale, colours: Colours) {
     [...groupBy(intervals, ({ shown }) => shown.node)].map(([node, own]) => {
       const required = own.filter(({ shown }) => evidence.has(shown))
       const placed = packRows(required, scale.width, rowsMax.operations)
-      const rows = Math.max(countRows(placed), required.length === 0 ? 2 : 1)
+      const rows = Math.max(countRows(placed), required.length === 0 && isRoomy ? 2 : 1)
       // Those that are steps come first, and bare bars take the room that labels leave.
       const others = sortBy(own, ({ step }) => Number(step < 0))
       for (const isBare of [false, true])
