@@ -1,6 +1,5 @@
 import { computed, signal } from '@preact/signals'
 import type { ReportOrigin } from '../../failures/recording/report-origin.ts'
-import type { NodeSnapshot } from '../../failures/recording/rewinder.ts'
 import { groupBy } from '../../simulator/data/collections.ts'
 import { serialize } from '../../simulator/data/serialize.ts'
 import type { EmbeddedData } from './embedded-data.ts'
@@ -86,14 +85,6 @@ export class RunSelection {
         cited,
       )
     this.explained = origin.explained && (this.shrunk ?? this.original)
-  }
-
-  /**
-   * All nodes' states after `step` simulation steps (0 is right after boot); `null` if the run
-   * cannot be replayed. A step handles one event, and may write several entries to the event log.
-   */
-  getStatesAfter(step: number): readonly NodeSnapshot[] | null {
-    return this.run.value.rewinder?.getSnapshots(step) ?? null
   }
 
   /** Returns the changes that remain if the one at this index is undone. */

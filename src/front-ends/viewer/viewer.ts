@@ -126,9 +126,10 @@ export class Viewer {
     this.runs = new RunSelection(embedded)
     const { run } = this.runs
     this.run = run
-    /** The simulation step of the selected entry. */
-    const step = computed(() => run.value.timeline.entrySteps[this.cursor.value] ?? 0)
-    this.nodeStates = computed(() => this.runs.getStatesAfter(step.value))
+    this.nodeStates = computed(() => {
+      const { rewinder, timeline } = run.value
+      return rewinder?.getSnapshots(timeline.entrySteps[this.cursor.value] ?? 0) ?? null
+    })
     this.viewport = new Viewport(this.runs, this.cursor)
     this.colours = new Colouring(this.runs)
     this.steps = embedded.origin.explained?.steps ?? []

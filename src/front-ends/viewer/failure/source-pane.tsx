@@ -1,8 +1,8 @@
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { splitLocation } from '../../../failures/explain/step-locations.ts'
+import { listStepLocations, splitLocation } from '../../../failures/explain/step-locations.ts'
 import { Button } from '../controls/button.tsx'
-import { findOpeningStep, listSenderLocations } from '../model/summary-steps.ts'
+import { findOpeningStep, findTraceStep } from '../model/summary-steps.ts'
 import { useViewer } from '../viewer-context.ts'
 import { addBreaks } from './whole-words.tsx'
 
@@ -20,31 +20,32 @@ export function SourcePane({
 }): JSX.Element | null {
   const { embedded, runs, cursor } = useViewer()
   const failure = embedded.origin.explained!
+  const { overview, steps, sources } = failure
   const code = useRef<HTMLPreElement>(null)
   const [chosen, choose] = useState<string>()
   const [imported, chooseImported] = useState('')
   // A step's text names a file without its folder.
-  const all = [...locations, failure.overview.source ?? []].flat()
+  const all = [...locations, overview.source ?? []].flat()
   const complete = (short: string) => all.find((other) => other.endsWith(`/${short}`)) ?? short
-  const failedAt = failure.overview.source && complete(failure.overview.source)
+  const failedAt = complete(overview.source ?? '')
   const planted = failure.bugs.flatMap(({ source }) => source ?? [])
-  const isOpening = summaryIndex === findOpeningStep(failure.overview)
-  const step = failure.overview.steps[summaryIndex]
+  const isOpening = summaryIndex === findOpeningStep(overview)
+  const step = overview.steps[summaryIndex]
   const event = step?.event ?? cursor.value
-  const sent = locations.length === 0 ? listSenderLocations(failure, runs.explained!, event) : []
-  const own = [...locations, ...sent].map(complete)
+  const { timeline, flights } = runs.explained!
+  // A lost message has the code of the step that sent it.
+  const sent = flights.find(({ end, status }) => end === event && status === 'lost')?.origin ?? -1
+  const sender = overview.steps.find((it) => it.event === sent) ?? steps[findTraceStep(steps, sent)]
+  const own = locations.length === 0 && sender ? listStepLocations(sender) : locations
   // A bug that only omits something may mark no step, and the page still opens on its line.
   const bugs = isOpening || step?.departure !== undefined ? planted : []
-  const { timeline } = runs.explained!
-  const throws =
-    timeline.entryCauses[timeline.listEntries('violation')[0]!] === event && step?.kind !== 'call'
-  const relevant = [...bugs, throws ? failedAt : null, ...own, isOpening ? failedAt : null]
-  const choices = [...new Set([...relevant, failedAt, ...planted])].filter(
-    (choice): choice is string => {
-      const { file, line } = splitLocation(choice ?? '')
-      return failure.sources[file]?.[line] !== undefined
-    },
-  )
+  const cause = timeline.entryCauses[timeline.listEntries('violation')[0]!]
+  const thrownAt = event === cause && step?.kind !== 'call' ? failedAt : ''
+  const relevant = [...bugs, thrownAt, ...own.map(complete), isOpening ? failedAt : '']
+  const choices = [...new Set([...relevant, failedAt, ...planted])].filter((choice) => {
+    const { file, line } = splitLocation(choice)
+    return sources[file]?.[line] !== undefined
+  })
   const formatChoice = (choice: string) =>
     `${planted.includes(choice) ? '◆ ' : choice === failedAt ? '✗ ' : ''}${choice}`
   const selected = chosen ?? choices.find((choice) => relevant.includes(choice)) ?? ''
@@ -62,10 +63,10 @@ export function SourcePane({
     observer.observe(pane)
     return () => observer.disconnect()
   }, [location])
-  if (Object.keys(failure.sources).length === 0) return null
+  if (Object.keys(sources).length === 0) return null
   const { file, line: markedLine } = splitLocation(location)
   const imports = failure.imports?.[splitLocation(selected).file] ?? []
-  const lines = failure.sources[file] ?? {}
+  const lines = sources[file] ?? {}
   // The file may have further excerpts, with gaps between them.
   let first = markedLine
   while (first - 1 in lines) first--

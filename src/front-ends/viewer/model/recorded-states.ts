@@ -3,25 +3,19 @@ import { listNamedChildren } from '../../../simulator/trace/named-children.ts'
 import type { ShownRun } from './shown-run.ts'
 import { firstAbove } from './timeline.ts'
 
-/** Returns a node's state after an event, or with `back` before it. A page with code recomputes it. */
-export function findState(
-  run: ShownRun,
-  node: string,
-  event: number,
-  back: 0 | 1 = 0,
-): RecordedState | undefined {
-  if (run.rewinder === null)
-    return findRecordedState(run.recording.annotations!, node, event - back)
-  const step = (run.timeline.entrySteps[event] ?? 0) - back
-  return step < 0 ? undefined : run.rewinder.getSnapshots(step).find(({ id }) => id === node)
+type State = RecordedState | undefined
+
+/** Returns a node's state after an event, or before it if `back` is 1. A page with code reruns. */
+export function findState(run: ShownRun, node: string, event: number, back: 0 | 1 = 0): State {
+  const { rewinder, recording, timeline } = run
+  if (rewinder === null) return findRecordedState(recording.annotations!, node, event - back)
+  const step = (timeline.entrySteps[event] ?? 0) - back
+  return step < 0 ? undefined : rewinder.getSnapshots(step).find(({ id }) => id === node)
 }
 
 /** Returns a node's state after an event, if it was recorded. */
-export function findRecordedState(
-  { handled, stateIndexes, states }: Annotations,
-  node: string,
-  event: number,
-): RecordedState | undefined {
+export function findRecordedState(annotations: Annotations, node: string, event: number): State {
+  const { handled, stateIndexes, states } = annotations
   const latest = handled[firstAbove(handled, event) - 1] ?? -1
   return states[stateIndexes.get(latest)?.get(node) ?? -1]
 }

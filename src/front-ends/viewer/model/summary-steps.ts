@@ -1,12 +1,10 @@
 // How the viewer presents the steps of a failure's summary, on its first screen and in the trace.
 
-import { listStepLocations } from '../../../failures/explain/step-locations.ts'
 import type { SummaryStep } from '../../../failures/explain/summary/row.ts'
 import type { FailureSummary } from '../../../failures/explain/summary/summary-text.ts'
 import { type LogLine, listParticipants } from '../../../failures/recording/annotations.ts'
-import type { ExplainedFailure, FailureStep } from '../../../failures/recording/report-origin.ts'
+import type { FailureStep } from '../../../failures/recording/report-origin.ts'
 import { groupBy } from '../../../simulator/data/collections.ts'
-import type { ShownRun } from './shown-run.ts'
 
 /** Returns the index of the step that is selected at first. */
 export function findOpeningStep({ steps, isLiveness }: FailureSummary): number {
@@ -52,19 +50,6 @@ export function findSummaryStep(
 export function findTraceStep(steps: readonly FailureStep[], entry: number): number {
   const exact = steps.findIndex((step) => step.entry === entry)
   return exact >= 0 ? exact : steps.findIndex(({ events }) => events.includes(entry))
-}
-
-/** If a message is lost at an entry, lists the locations of the step that sent it. */
-export function listSenderLocations(
-  failure: ExplainedFailure,
-  run: ShownRun,
-  entry: number,
-): string[] {
-  const origin = run.flights.find(({ end, status }) => end === entry && status === 'lost')?.origin
-  if (origin === undefined) return []
-  const inSummary = failure.overview.steps.find(({ event }) => event === origin)
-  const sender = inSummary ?? failure.steps[findTraceStep(failure.steps, origin)]
-  return sender ? listStepLocations(sender) : []
 }
 
 /**

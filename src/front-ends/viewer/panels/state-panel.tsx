@@ -63,6 +63,7 @@ export function StatePanel(): JSX.Element {
   const cursor = viewer.cursor.value
   const event = timeline.event(cursor)
   const comparedEventIndex = viewer.comparedTo.value
+  const back = comparedEventIndex === null ? 1 : 0
   return (
     <>
       <p class="event-line">
@@ -111,12 +112,7 @@ export function StatePanel(): JSX.Element {
               id={id}
               badge={timeline.entryNodes[cursor] === node ? 'here' : undefined}
               current={findState(run, id, cursor)}
-              before={findState(
-                run,
-                id,
-                comparedEventIndex ?? cursor,
-                comparedEventIndex === null ? 1 : 0,
-              )}
+              before={findState(run, id, comparedEventIndex ?? cursor, back)}
               watch={rewinder ? watch : undefined}
             />
           )

@@ -11,9 +11,8 @@ export function PartitionForm({ playground }: { playground: LiveStage }): JSX.El
     const group = nodes.filter(({ client }) => client === areClients)
     return group.slice(0, group.length >> 1)
   }
-  const cuts = playground.session.run.listCutLinks()
-  const [first = [...takeHalf(false), ...takeHalf(true)]] = findSides(nodes, cuts)
-  const [left, setLeft] = useState(first.map(({ id }) => id))
+  const [current] = findSides(nodes, playground.session.run.listCutLinks())
+  const [left, setLeft] = useState((current ?? [false, true].flatMap(takeHalf)).map(({ id }) => id))
   const ids = nodes.map(({ id }) => id)
   const sides = [true, false].map((isLeft) => ids.filter((id) => left.includes(id) === isLeft))
   const move = (id: string) =>
