@@ -232,7 +232,7 @@ test('of 19 nodes, the first screen has those that act and the faulty line, and 
       title: 'A crowd',
       nodes: { ...cluster(17, replica()), ...cluster(2, gateway(), 'gateway') },
       until: ms(500),
-      holds: [always('few', { gateway, replica }, (all) => all.gateway[1].count < 3)],
+      holds: [always('few', { gateway, replica }, (all) => all.replica.length < 17 || all.gateway[1].count < 3)],
     })`,
   )
   const page = await open(await writeReport('replay', 'crowd.ts', '--seed', '1'))

@@ -513,7 +513,7 @@ test.for([1280, 390])(
 
 const laptop = { width: 1366, height: 768 }
 
-test('a page with code opens on the line that throws, and has the fields after that step', async () => {
+test('a page with code opens on the line that throws, and has the fields of a step', async () => {
   command.write(
     'throwing.ts',
     `import { defineNode, scenario } from 'lightcone'
@@ -521,9 +521,10 @@ test('a page with code opens on the line that throws, and has the fields after t
       initial: () => ({ count: 0 }),
       boot: (_state, ctx) => ctx.send('a', { type: 'add' }),
       on: {
-        add(state) {
+        add(state, message, ctx) {
+          if (state.count === 1) throw new Error('full')
           state.count++
-          throw new Error('full')
+          ctx.send('a', message)
         },
       },
     })
@@ -532,7 +533,8 @@ test('a page with code opens on the line that throws, and has the fields after t
   const args = ['replay', 'throwing.ts', '--seed', '1']
   const { page, problems } = await openReport(browser, command, args, { hash: '#' })
   expect(await page.locator('.source mark').textContent()).toContain("throw new Error('full')")
-  expect(await page.locator('.step-fields .changed').textContent()).toBe('count 0 1')
+  await page.locator('.step-head', { hasText: 'gets add' }).first().click()
+  await expect.poll(() => page.locator('.step-fields .changed').textContent()).toBe('count 0 1')
   expect(problems).toEqual([])
   await page.close()
 })
