@@ -1,17 +1,9 @@
 import type { Annotations, RecordedState } from '../../../failures/recording/annotations.ts'
 import { listNamedChildren } from '../../../simulator/trace/named-children.ts'
-import type { ShownRun } from './shown-run.ts'
 import { firstAbove } from './timeline.ts'
 
-type State = RecordedState | undefined
-
-/** Returns a node's state after an event, or before it if `back` is 1. A page with code reruns. */
-export function findState(run: ShownRun, node: string, event: number, back: 0 | 1 = 0): State {
-  const { rewinder, recording, timeline } = run
-  if (rewinder === null) return findRecordedState(recording.annotations!, node, event - back)
-  const step = (timeline.entrySteps[event] ?? 0) - back
-  return step < 0 ? undefined : rewinder.getSnapshots(step).find(({ id }) => id === node)
-}
+/** A node's state; `undefined` if the page does not have it. */
+export type State = RecordedState | undefined
 
 /** Returns a node's state after an event, if it was recorded. */
 export function findRecordedState(annotations: Annotations, node: string, event: number): State {

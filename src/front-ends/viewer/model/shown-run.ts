@@ -5,7 +5,7 @@ import { type Band, computeBands } from './fault-bands.ts'
 import { createFlightIndex, type FlightIndex } from './flight-index.ts'
 import { type Flight, reconstructFlights } from './flights.ts'
 import { listOperations, type ShownOperation } from './operations.ts'
-import { listNodesWithFields } from './recorded-states.ts'
+import { findRecordedState, listNodesWithFields, type State } from './recorded-states.ts'
 import { Timeline } from './timeline.ts'
 
 /** A recording with the derived data that the viewer draws. */
@@ -54,4 +54,12 @@ export function createShownRun(
       ? new Set(recording.nodes.map(({ id }) => id))
       : listNodesWithFields(recording.annotations),
   }
+}
+
+/** Returns a node's state after an event, or before it if `back` is 1. A page with code reruns. */
+export function findState(run: ShownRun, node: string, event: number, back: 0 | 1 = 0): State {
+  const { rewinder, recording, timeline } = run
+  if (rewinder === null) return findRecordedState(recording.annotations!, node, event - back)
+  const step = (timeline.entrySteps[event] ?? 0) - back
+  return step < 0 ? undefined : rewinder.getSnapshots(step).find(({ id }) => id === node)
 }

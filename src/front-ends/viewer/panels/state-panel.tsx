@@ -3,7 +3,7 @@ import { formatCount } from '../../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../../simulator/kernel/time.ts'
 import { shortJson } from '../../../simulator/trace/short-json.ts'
 import { Button } from '../controls/button.tsx'
-import { findState } from '../model/recorded-states.ts'
+import { findState } from '../model/shown-run.ts'
 import { useViewer } from '../viewer-context.ts'
 import { NodeState } from './node-state.tsx'
 

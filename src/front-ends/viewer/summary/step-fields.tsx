@@ -4,7 +4,7 @@ import { formatRoundedTime } from '../../../failures/explain/event-text.ts'
 import type { SummaryStep } from '../../../failures/explain/summary/row.ts'
 import { listParticipants } from '../../../failures/recording/annotations.ts'
 import { scrollable } from '../controls/scrollable.ts'
-import { findState } from '../model/recorded-states.ts'
+import { findState } from '../model/shown-run.ts'
 import { NodeState } from '../panels/node-state.tsx'
 import { useViewer } from '../viewer-context.ts'
 
