@@ -1,5 +1,5 @@
 import { listDelays } from '../../search/fault-model/link-table.ts'
-import type { Operation } from '../../simulator/checkers/history.ts'
+import { getClientName, type Operation } from '../../simulator/checkers/history.ts'
 import { serialize } from '../../simulator/data/serialize.ts'
 import { Random } from '../../simulator/kernel/random.ts'
 import { type Micros, ms } from '../../simulator/kernel/time.ts'
@@ -143,7 +143,7 @@ export class PlayableScenario {
     const requests = session.listRequests()
     const waiting = requests.filter((request, index) => {
       const { node, operation } = request
-      const begun = history.filter(({ process }) => process.split('#')[0] === node).length
+      const begun = history.filter(({ process }) => getClientName(process) === node).length
       // The user's own client may record no operations.
       if (!('input' in operation) || (begun === 0 && scenario.nodes[node]!.definition.isUserKind))
         return false
@@ -158,6 +158,15 @@ export class PlayableScenario {
         returned: null,
       })),
     ]
+  }
+
+  /** A shipped workload has one operation at a time, and a timer while it waits for the result. */
+  isAbandoned({ run }: PlaySession, { process, invoked }: ListedOperation): boolean {
+    const { history, plan, scenario } = run.simulation
+    const node = getClientName(process)
+    if (!plan.operations[node]?.length || scenario.nodes[node]!.definition.isUserKind) return false
+    const latest = history.findLast((other) => getClientName(other.process) === node)
+    return invoked !== undefined && (invoked < latest!.invoked || run.listTimers(node).length === 0)
   }
 
   createRecord(plan: Plan, property: string): FailureRecord {

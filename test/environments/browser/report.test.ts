@@ -156,6 +156,7 @@ test('a shrunk failure shows its causal trace, with each line linking to its eve
   const { page, problems } = await openReport(browser, command, args)
   expect(await page.locator('.steps [data-reasons~=fault] .badge').count()).toBeGreaterThan(0)
   await page.getByRole('tab', { name: 'Why' }).click()
+  expect(await page.locator('#panel :is(h3, .properties)').first().textContent()).toBe('Its causes')
   const lines = page.locator('.explanation .story').getByRole('button')
   expect(await lines.count()).toBeGreaterThan(3)
   await lines.first().click()
@@ -511,6 +512,32 @@ test.for([1280, 390])(
 )
 
 const laptop = { width: 1366, height: 768 }
+
+test('a page with code opens on the line that throws, and has the fields of a step', async () => {
+  command.write(
+    'throwing.ts',
+    `import { defineNode, scenario } from 'lightcone'
+    const counter = defineNode('counter', {
+      initial: () => ({ count: 0 }),
+      boot: (_state, ctx) => ctx.send('a', { type: 'add' }),
+      on: {
+        add(state, message, ctx) {
+          if (state.count === 1) throw new Error('full')
+          state.count++
+          ctx.send('a', message)
+        },
+      },
+    })
+    export default scenario({ title: 'Throws', nodes: { a: counter() }, until: 1_000_000 })`,
+  )
+  const args = ['replay', 'throwing.ts', '--seed', '1']
+  const { page, problems } = await openReport(browser, command, args, { hash: '#' })
+  expect(await page.locator('.source mark').textContent()).toContain("throw new Error('full')")
+  await page.locator('.step-head', { hasText: 'gets add' }).first().click()
+  await expect.poll(() => page.locator('.step-fields .changed').textContent()).toBe('count 0 1')
+  expect(problems).toEqual([])
+  await page.close()
+})
 
 test('the keys move through a summary, and the list of keys has only those that work there', async () => {
   const args = ['replay', 'raft/bugs/forgets-its-vote', '--seed', '1']

@@ -2,12 +2,12 @@ import type { Annotations, RecordedState } from '../../../failures/recording/ann
 import { listNamedChildren } from '../../../simulator/trace/named-children.ts'
 import { firstAbove } from './timeline.ts'
 
+/** A node's state; `undefined` if the page does not have it. */
+export type State = RecordedState | undefined
+
 /** Returns a node's state after an event, if it was recorded. */
-export function findRecordedState(
-  { handled, stateIndexes, states }: Annotations,
-  node: string,
-  event: number,
-): RecordedState | undefined {
+export function findRecordedState(annotations: Annotations, node: string, event: number): State {
+  const { handled, stateIndexes, states } = annotations
   const latest = handled[firstAbove(handled, event) - 1] ?? -1
   return states[stateIndexes.get(latest)?.get(node) ?? -1]
 }

@@ -5,7 +5,7 @@ import { type Band, computeBands } from './fault-bands.ts'
 import { createFlightIndex, type FlightIndex } from './flight-index.ts'
 import { type Flight, reconstructFlights } from './flights.ts'
 import { listOperations, type ShownOperation } from './operations.ts'
-import { listNodesWithFields } from './recorded-states.ts'
+import { findRecordedState, listNodesWithFields, type State } from './recorded-states.ts'
 import { Timeline } from './timeline.ts'
 
 /** A recording with the derived data that the viewer draws. */
@@ -24,7 +24,7 @@ export interface ShownRun {
   readonly live: LiveScenario | null
   /** Recomputes node states at any step; `null` without the scenario's code. */
   readonly rewinder: Rewinder | null
-  /** The nodes whose fields the recording has. */
+  /** The nodes whose fields the page can show. */
   readonly nodesWithFields: ReadonlySet<string>
 }
 
@@ -50,6 +50,16 @@ export function createShownRun(
     operations: listOperations(timeline, cited),
     live,
     rewinder: live?.rewinder(recording.plan) ?? null,
-    nodesWithFields: listNodesWithFields(recording.annotations),
+    nodesWithFields: live
+      ? new Set(recording.nodes.map(({ id }) => id))
+      : listNodesWithFields(recording.annotations),
   }
+}
+
+/** Returns a node's state after an event, or before it if `back` is 1. A page with code reruns. */
+export function findState(run: ShownRun, node: string, event: number, back: 0 | 1 = 0): State {
+  const { rewinder, recording, timeline } = run
+  if (rewinder === null) return findRecordedState(recording.annotations!, node, event - back)
+  const step = (timeline.entrySteps[event] ?? 0) - back
+  return step < 0 ? undefined : rewinder.getSnapshots(step).find(({ id }) => id === node)
 }
