@@ -38,10 +38,10 @@ import type { SourceLocator } from './step-sources.ts'
 import type { Row } from './summary/row.ts'
 import { createSummary } from './summary/summary.ts'
 import type { FailureSummary } from './summary/summary-text.ts'
-import { renderDiagram } from './text-diagram.ts'
 import { type Brief, createBrief } from './timeline/brief.ts'
 import { listEventTexts } from './timeline/event-texts.ts'
 import { createSliceTest, hasEffect, type StepGraph } from './timeline/steps.ts'
+import { renderDiagram } from './timeline/text-diagram.ts'
 
 /** A minimized counterexample with its causal trace. */
 export interface Explanation {

@@ -17,7 +17,7 @@ import {
 } from '../../../src/engine.ts'
 import { createTraceDiagram } from '../../../src/failures/diagram/trace-diagram.ts'
 import { annotateRun } from '../../../src/failures/explain/annotator.ts'
-import { renderDiagram } from '../../../src/failures/explain/text-diagram.ts'
+import { renderDiagram } from '../../../src/failures/explain/timeline/text-diagram.ts'
 import { mermaidDiagram } from '../../../src/simulator/trace/exporters/mermaid.ts'
 
 const talker = defineNode<object, { type: 'hello'; sentAt: number }, object, 'talk'>('talker', {

@@ -11,12 +11,12 @@ import {
   shortenSource,
   truncateLine,
 } from '../event-text.ts'
-import { renderDiagram } from '../text-diagram.ts'
 import type { Findings, StepReason } from './anchors.ts'
 import { type Line, listDistinctRecipients } from './lines.ts'
 import { formatLine, formatTrigger } from './step-text.ts'
 import { createSliceTest, isFaultStep, isFaulty, type Step } from './steps.ts'
 import { createTextContext, type Detail, type TextContext } from './text-context.ts'
+import { renderDiagram } from './text-diagram.ts'
 
 /** One line of the short timeline. */
 export interface BriefStep {

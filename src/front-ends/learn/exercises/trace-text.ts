@@ -11,7 +11,7 @@ import {
 } from '../../../failures/explain/event-text.ts'
 import { quote } from '../../../failures/explain/output/printed-lines.ts'
 import type { RunOutput } from '../../../failures/explain/output/step-output.ts'
-import { renderDiagram } from '../../../failures/explain/text-diagram.ts'
+import { renderDiagram } from '../../../failures/explain/timeline/text-diagram.ts'
 import { groupBy } from '../../../simulator/data/collections.ts'
 import { joinPhrases } from '../../../simulator/data/format.ts'
 import type { Fault } from '../../../simulator/faults/fault.ts'

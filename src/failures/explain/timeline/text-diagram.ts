@@ -1,12 +1,16 @@
-import { groupBy, sortBy } from '../../simulator/data/collections.ts'
-import { joinPhrases } from '../../simulator/data/format.ts'
-import { formatTime } from '../../simulator/kernel/time.ts'
-import { wakeUpTimer } from '../../simulator/node/generator/generator-run.ts'
-import type { TraceEvent } from '../../simulator/trace/journal.ts'
-import { findOvertaken, getEndedMessage, isNodeEvent } from '../../simulator/trace/message-order.ts'
-import { getEventName } from '../../simulator/trace/transcript.ts'
-import type { RecordedEvent } from './causal-trace.ts'
-import { formatTimeColumn, removeColors } from './event-text.ts'
+import { groupBy, sortBy } from '../../../simulator/data/collections.ts'
+import { joinPhrases } from '../../../simulator/data/format.ts'
+import { formatTime } from '../../../simulator/kernel/time.ts'
+import { wakeUpTimer } from '../../../simulator/node/generator/generator-run.ts'
+import type { TraceEvent } from '../../../simulator/trace/journal.ts'
+import {
+  findOvertaken,
+  getEndedMessage,
+  isNodeEvent,
+} from '../../../simulator/trace/message-order.ts'
+import { getEventName } from '../../../simulator/trace/transcript.ts'
+import type { RecordedEvent } from '../causal-trace.ts'
+import { formatTimeColumn, removeColors } from '../event-text.ts'
 
 /**
  * Renders a text space-time diagram with one lane per node and time flowing down. A message is an
