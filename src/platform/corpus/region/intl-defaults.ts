@@ -83,7 +83,7 @@ export function replaceIntlDefaults(
     if (isSelfGuarding) selfGuardingGlobals!.add(now[name])
   }
 
-  const navigatorPrototype = Object.getPrototypeOf(Object(realm.navigator))
+  const navigatorPrototype = Object.getPrototypeOf(Object(Reflect.get(realm, 'navigator')))
   patches.replace(navigatorPrototype, 'language', (_, __, read) => getLocale() ?? read())
   // The original would cache the replaced language beyond the replay.
   patches.replace(navigatorPrototype, 'languages', (_, __, read) => {
