@@ -178,7 +178,7 @@ const [captionWidth, captionGap] = [96, 16]
 
 /**
  * Positions messages between the rims of their nodes, and labels those that have room: a label
- * covers neither another message or label nor the name or caption of a node.
+ * covers neither another message or label nor a node or its caption, so each can be clicked.
  */
 function layOutMessages(
   messages: readonly DrawnMessage[],
@@ -186,7 +186,7 @@ function layOutMessages(
   right: number,
 ) {
   const texts = positions.flatMap(({ x, y, radius, isCaptionAbove }) => [
-    { middle: x, y, width: 1.6 * radius },
+    ...[-0.6, 0, 0.6].map((share) => ({ middle: x, y: y + share * radius, width: 1.6 * radius })),
     { middle: x, y: y + (isCaptionAbove ? -1 : 1) * (radius + captionGap), width: captionWidth },
   ])
   const dots = messages.map(({ from, to, progress, label }) => {
