@@ -59,7 +59,8 @@ export class Patches {
 
   private define(owner: object, name: string, field: 'get' | 'value', value: unknown): void {
     const before = Object.getOwnPropertyDescriptor(owner, name)!
-    Object.defineProperty(owner, name, { [field]: value })
+    // The global object of a `vm` context resets the attributes that a descriptor leaves out.
+    Object.defineProperty(owner, name, { ...before, [field]: value })
     this.onRestore(() => Object.defineProperty(owner, name, before))
   }
 }
