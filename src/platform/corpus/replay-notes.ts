@@ -34,7 +34,7 @@ export function listReplayNotes(
   if (stale !== undefined && path !== undefined && role !== 'pinned')
     return [describeStaleFailure(path, stale)]
   if (role === 'own') return []
-  const needsReason = result.outcome === 'passes' && (role === 'requested' || region !== undefined)
+  const needsReason = result.outcome === 'passes' && role === 'requested'
   return stale !== undefined || needsReason
     ? [describePassingReplay(selected, withRegion(region, record), stale)]
     : []
