@@ -58,7 +58,7 @@ test('a failure is saved and announced before shrinking makes a handler loop', {
 }, async () => {
   const folder = writeProject({
     'test.mjs': `import { always, defineNode, ms, scenario } from '${entries}/../lightcone.js'
-import { check } from '${entries}/../testing/fast-check.js'
+import { check } from '${entries}/../front-ends/testing/fast-check.js'
 const server = defineNode('server', {
   initial: () => ({ isReady: false, isDone: false }),
   on: {
@@ -143,13 +143,13 @@ ${comment}`,
 })
 
 test('a slow event passes under the setup file, with one notice', { tags: 'slow' }, async () => {
-  const hermetic = `${entries}/../inline/hermetic.js`
+  const hermetic = `${entries}/../front-ends/simulated/hermetic.js`
   const inline = `import { simulated } from '${entries}/inline.js'
 test('slow', () => simulated({ seed: 7, corpus: false }, async () => { ${slowWork} }))`
   const handler = `import { defineNode, noCrash, scenario } from '${entries}/../lightcone.js'
 const n1 = defineNode('slow', { initial: () => ({}), boot() { ${slowWork} }, on: {} })()
 test('slow', () => expect(scenario({ title: 'slow', nodes: { n1 }, holds: [noCrash], until: 1 })).toUphold({ seeds: 1, corpus: false }))
-import '${entries}/../testing/vitest.js'`
+import '${entries}/../front-ends/testing/vitest.js'`
   const run = (source: string, ...args: string[]) => {
     const config = { globals: true, setupFiles: [fileURLToPath(hermetic)], testTimeout: 0 }
     const folder = writeProject({

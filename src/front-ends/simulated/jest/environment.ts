@@ -13,6 +13,7 @@ import {
   setTestFinder,
 } from '../../../platform/corpus/current-test.ts'
 import { observeModuleReads } from '../../../platform/corpus/region/module-reads.ts'
+import { Patches } from '../../../platform/corpus/region/patches.ts'
 import { realms } from '../../../platform/corpus/region/region.ts'
 import {
   closeFileScope,
@@ -110,6 +111,7 @@ function refuseFakeTimers(timers: object): void {
 const BaseEnvironment = loadNodeEnvironment()
 
 export default class LightconeEnvironment extends BaseEnvironment {
+  readonly #patches = new Patches()
   readonly #file: string
   readonly #scope: FileScope
   #test: Block | undefined
@@ -146,7 +148,7 @@ export default class LightconeEnvironment extends BaseEnvironment {
         value: (key: unknown) => Reflect.get(globalThis, name)(key),
       })
     realms.add(sandbox)
-    observeModuleReads(sandbox)
+    observeModuleReads(sandbox, this.#patches)
     shareBuiltInTypes(sandbox)
     wrapSandbox(sandbox)
     trackSpies(this.moduleMocker)
@@ -210,6 +212,7 @@ export default class LightconeEnvironment extends BaseEnvironment {
     closeFileScope()
     setJestFile(undefined)
     realms.delete(this.global)
+    this.#patches.restore()
     return super.teardown()
   }
 

@@ -34,15 +34,19 @@ export function findReadingModule(setting: Setting): string | undefined {
 }
 
 /**
- * Wraps the built-ins for good, without changing their results. A new realm, such as a sandbox of
- * Jest, loads all modules again, so it discards the earlier reads.
+ * Wraps the built-ins, without changing their results. A new realm, such as a sandbox of Jest, loads
+ * all modules again, so it discards the earlier reads.
+ * @param patches Restore those of a sandbox at its end. It shares some built-ins with its host, whose
+ *   wrappers would keep it in memory.
  */
-export function observeModuleReads(realm: typeof globalThis = globalThis): void {
+export function observeModuleReads(
+  realm: typeof globalThis = globalThis,
+  patches: Patches = new Patches(),
+): void {
   if (observedRealms.has(realm)) return
   observedRealms.add(realm)
   readers.clear()
   examinedCount = 0
-  const patches = new Patches()
   const getTimeZone = () => noteRead('timeZone')
   const getLocale = () => noteRead('locale')
   const observe = (owner: object, name: string, note: (args: unknown[]) => void) =>

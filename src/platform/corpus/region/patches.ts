@@ -61,6 +61,7 @@ export class Patches {
     const before = Object.getOwnPropertyDescriptor(owner, name)!
     // The global object of a `vm` context resets the attributes that a descriptor leaves out.
     Object.defineProperty(owner, name, { ...before, [field]: value })
-    this.onRestore(() => Object.defineProperty(owner, name, before))
+    // A test may have frozen its owner meanwhile.
+    this.onRestore(() => Reflect.defineProperty(owner, name, before))
   }
 }
