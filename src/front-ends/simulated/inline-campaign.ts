@@ -20,7 +20,8 @@ import type { OutputLine } from '../../real-code/inline/run/run-state.ts'
 import type { Batch } from '../../search/campaign/batch.ts'
 import { evaluateBatch } from '../../search/campaign/batch-verdict.ts'
 import { Campaign, type RunExecutor } from '../../search/campaign/campaign.ts'
-import { formatLongRuns, leaveLateRunUndecided } from '../../search/campaign/long-runs.ts'
+import { leaveLateRunUndecided } from '../../search/campaign/long-runs.ts'
+import { formatPass, needsSummary } from '../../search/campaign/pass-summary.ts'
 import { formatSeedCount } from '../../search/campaign/reason-text.ts'
 import { findSearchedFailure } from '../../search/campaign/searched-failure.ts'
 import {
@@ -36,7 +37,6 @@ import type { RunSequence } from '../../search/runs/run-sequence.ts'
 import {
   type CallCoverage,
   describeSystematicFailure,
-  formatCallCoverage,
 } from '../../search/systematic/call-coverage.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
@@ -78,7 +78,7 @@ export interface SimulatedResult extends ReadonlyArray<Run> {
   readonly seeds: number
   readonly guidedRuns: number
   /** @internal */
-  readonly roughRuns: number
+  readonly batch: Batch
   /** The further runs with long lists, which a test gets if `operations` is an arbitrary. */
   readonly longRuns: number
   /** What the systematic runs covered; `null` if the test has none. */
@@ -199,11 +199,9 @@ export class InlineCampaign {
       outerProperty: this.outerProperty,
     })
     this.requireExpectedFailure()
-    const { callCoverage } = campaign.batch
-    if (callCoverage?.calls.length || callCoverage?.acceptedFaults)
-      console.log(formatCallCoverage(callCoverage))
-    if (campaign.tally.longRuns && campaign.tally.failed === 0)
-      console.log(formatLongRuns(campaign.tally))
+    // A suite prints its own summary, after checks of its own.
+    if (needsSummary(campaign.batch) && campaign.tally.failed === 0 && !this.inline.isSuite)
+      console.log(formatPass(campaign.batch))
     for (const text of this.diagnostics.describeKnownFailures()) console.log(text)
     if (!this.outerProperty) noteUnusedStep(scenario.title)
     return this.createResult()
@@ -372,7 +370,7 @@ export class InlineCampaign {
     const { batch } = this.campaign
     if (fails !== undefined && !this.failures.hasFailedAsExpected && !this.limits.isSharded)
       throw new Error(
-        `Expected a run to fail with ${fails}, but ${formatSeedCount(batch.seeds)} and ${batch.guidedRuns} guided runs passed. If the bug is fixed, remove the option fails.`,
+        `Expected a run to fail with ${fails}, but ${formatSeedCount(batch.seeds)} and the searches passed. If the bug is fixed, remove the option fails.`,
       )
   }
 
@@ -382,7 +380,7 @@ export class InlineCampaign {
     return Object.defineProperties(this.runs as unknown as SimulatedResult, {
       seeds: { value: batch.seeds },
       guidedRuns: { value: batch.guidedRuns },
-      roughRuns: { value: batch.roughRuns ?? 0 },
+      batch: { value: batch },
       longRuns: { value: batch.longRuns ?? 0 },
       callCoverage: { value: batch.callCoverage ?? null },
       failingRuns: { value: this.failures.failingRuns },

@@ -183,6 +183,10 @@ export class InlineScenario {
     this.scenario = this.addWorkload(test.hooks ? { ...declared, ...fields } : declared)
   }
 
+  get isSuite(): boolean {
+    return this.test.hooks !== undefined
+  }
+
   /** Why the results so far do not count: a usage error, or a restart of the test. */
   get refusal(): UsageError | null {
     return this.latestRun.state.refusal ?? this.test.discoveries.restartCause

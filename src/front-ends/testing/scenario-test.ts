@@ -14,13 +14,11 @@ import {
   runCampaign,
 } from '../../search/campaign/campaign.ts'
 import type { DistinctFailure } from '../../search/campaign/distinct-failures.ts'
+import { formatPass, needsSummary, type PassDetails } from '../../search/campaign/pass-summary.ts'
 import { describeReasons, formatSeedCount } from '../../search/campaign/reason-text.ts'
 import { type CampaignScope, decideCampaign, hasReason } from '../../search/campaign/verdict.ts'
 import { formatRunName } from '../../search/runs/run-name.ts'
-import {
-  describeSystematicFailure,
-  formatCallCoverage,
-} from '../../search/systematic/call-coverage.ts'
+import { describeSystematicFailure } from '../../search/systematic/call-coverage.ts'
 import { identifyFailure } from '../../simulator/simulation/properties/failure-identity.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -88,7 +86,7 @@ export function testScenario(test: ScenarioTest, policy: TestPolicy): TestOutcom
     return { verdict: 'violated', text: () => problems.join('\n') }
   const error = reportDecision({ ...decision, diagnostics }, problems)
   if (error === null) {
-    printCallCoverage(scenario, batch)
+    printPass(scenario, batch)
     return { verdict: 'passed', batch, text: () => '' }
   }
   // A matcher's own error could not carry the diagnostics.
@@ -96,8 +94,8 @@ export function testScenario(test: ScenarioTest, policy: TestPolicy): TestOutcom
   return { verdict: 'undecided', text: () => error.message }
 }
 
-export function printCallCoverage({ title }: Scenario, { callCoverage }: Batch): void {
-  if (callCoverage?.calls.length) console.log(`${title}: ${formatCallCoverage(callCoverage)}`)
+export function printPass({ title }: Scenario, batch: Batch, details?: PassDetails): void {
+  if (needsSummary(batch)) console.log(formatPass(batch, { subject: `'${title}'`, ...details }))
 }
 
 /**

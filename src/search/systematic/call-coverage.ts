@@ -1,7 +1,7 @@
 import { fromKeys, sortBy } from '../../simulator/data/collections.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import type { ServiceFaultKind } from '../../simulator/faults/service-faults.ts'
-import { formatCount, pluralize } from '../../simulator/kernel/number-format.ts'
+import { pluralize } from '../../simulator/kernel/number-format.ts'
 import { isDenseSeed } from '../../simulator/simulation/scenario/dense-runs.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import { parseRunName } from '../runs/run-name.ts'
@@ -109,70 +109,6 @@ export function mergeShardCoverage(shards: readonly CallCoverage[]): CallCoverag
     ([turn]) => turn,
   )
   return { ...sum, calls: unite(dealt.map(([, call]) => call)) }
-}
-
-const namedCallsMax = 3
-
-/** For example: `6 calls survived 29 single faults and 62 pairs.` */
-export function formatCallCoverage(coverage: CallCoverage): string {
-  const { calls, skipped, omittedRepeats, omittedCalls, unusedKinds, denseRuns, raceRuns } =
-    coverage
-  const sentences = [
-    `${pluralize(calls.length, 'call')} survived ${formatFaultCounts(coverage)}.`,
-    denseRuns && `${pluralize(denseRuns, 'dense run')} passed.`,
-    formatRemainder(coverage),
-    skipped.singleFaults + skipped.pairs > 0 && formatSkipped(skipped),
-    omittedRepeats && `${pluralize(omittedRepeats, 'repeated call')} got no fault.`,
-    omittedCalls &&
-      `${pluralize(omittedCalls.length, 'call')} that only faults reveal got no systematic fault (${formatCalls(omittedCalls)}).`,
-    raceRuns &&
-      `${pluralize(raceRuns, 'race run')} passed, with ${coverage.hasUntriedChanges ? 'more changes' : 'no change'} left to try.`,
-    unusedKinds && `Not included: ${unusedKinds.join(', ')}.`,
-  ]
-  return sentences.filter(Boolean).join(' ')
-}
-
-/** Accounts for the single faults that no call survived. Returns `''` if there are none. */
-function formatRemainder(coverage: CallCoverage): string {
-  const {
-    possibleFaults,
-    acceptedFaults,
-    inconclusiveFaults,
-    omittedFaults = 0,
-    skipped,
-  } = coverage
-  const leftOut = omittedFaults + skipped.singleFaults
-  const formatSubject = (count: number) => `${formatCount(count)} ${count === 1 ? 'was' : 'were'}`
-  const reason =
-    skipped.singleFaults === 0
-      ? ' at repeated calls'
-      : `: ${formatCount(omittedFaults)} at repeated calls, and the rest by the budget`
-  const clauses = [
-    acceptedFaults && `${formatSubject(acceptedFaults)} accepted`,
-    inconclusiveFaults && `${formatSubject(inconclusiveFaults)} inconclusive`,
-    leftOut > 0 && `${formatSubject(leftOut)} left out${omittedFaults > 0 ? reason : ''}`,
-  ].filter(Boolean)
-  // Older part files have no total.
-  if (possibleFaults === undefined || clauses.length === 0) return ''
-  return `Of ${pluralize(possibleFaults, 'possible single fault')}, ${clauses.join(clauses.length > 2 ? ', ' : ' and ')}.`
-}
-
-function formatCalls(calls: readonly string[]): string {
-  return (calls.length > namedCallsMax ? [...calls.slice(0, namedCallsMax), '…'] : calls).join(', ')
-}
-
-function formatSkipped(skipped: FaultCounts): string {
-  const untested =
-    skipped.calls.length === 0
-      ? ''
-      : `; ${pluralize(skipped.calls.length, 'call')} got no fault (${formatCalls(skipped.calls)})`
-  const counts =
-    skipped.singleFaults > 0 ? formatFaultCounts(skipped) : pluralize(skipped.pairs, 'pair')
-  return `The budget, which grows with the seeds, left out ${counts}${untested}.`
-}
-
-function formatFaultCounts({ singleFaults, pairs }: FaultCounts): string {
-  return `${pluralize(singleFaults, 'single fault')} and ${pluralize(pairs, 'pair')}`
 }
 
 const endlessSilenceNote =

@@ -456,7 +456,7 @@ describe('the front ends', { tags: 'slow' }, () => {
   })
 
   it('print the calls that a pass of check covered', () => {
-    expect(failures[0]).toMatch(/Greetings: 2 calls survived/)
+    expect(failures[0]).toMatch(/Passed 'Greetings': \d+ generated runs; .* at 2 calls/)
   })
 
   it.for([

@@ -5,7 +5,7 @@ import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { expect, test } from 'vitest'
 import { programs } from '../../../bench/races/programs.mjs'
 import { readCorpus } from '../../../src/platform/corpus/corpus.ts'
-import { formatCallCoverage } from '../../../src/search/systematic/call-coverage.ts'
+import { formatPass } from '../../../src/search/campaign/pass-summary.ts'
 import { atCall } from '../../../src/simulator/faults/call-fault.ts'
 import { createCorpus } from '../../front-ends/testing/temporary-corpus.ts'
 import { catchFailure, runOnce } from '../../real-code/inline/run-once.ts'
@@ -131,22 +131,25 @@ test('an accepted delay does not hide a failure of two others that are close tog
 })
 
 test('a pass counts its race runs, which end with the changes before sim.endFaults()', async () => {
-  const { callCoverage } = await run(async (sim) => {
+  const { callCoverage, batch } = await run(async (sim) => {
     const db = declareFake(sim, 'db')
     await db.set('new')
     await sim.endFaults()
     expect(await db.get()).toBe('new')
   })
-  expect(formatCallCoverage(callCoverage!)).toContain('5 race runs passed, with no change left')
+  expect(callCoverage!.raceRuns).toBe(5)
+  expect(formatPass(batch)).toMatch(/^Passed: .*5 runs with other orders of calls.*$/)
 })
 
 test.for([
   [1, 150],
   [200, 300],
 ] as const)('%i seeds pay for about %i race runs', { tags: 'slow' }, async ([seeds, runs]) => {
-  const { callCoverage } = await run((sim) => programs['double-collect'].body(sim, true), { seeds })
+  const { callCoverage, batch } = await run((sim) => programs['double-collect'].body(sim, true), {
+    seeds,
+  })
   expect(callCoverage!.raceRuns! / runs).toBeCloseTo(1, 1)
-  expect(formatCallCoverage(callCoverage!)).toContain('with more changes left to try')
+  expect(formatPass(batch)).toContain('Not tried: more orders of calls (raise seeds).')
 })
 
 test.for(Object.keys(programs).filter((name) => name !== 'retried-unlock'))(

@@ -8,10 +8,11 @@ import {
   simulate,
 } from 'lightcone'
 import { expect, test } from 'vitest'
+import { mergeBatches } from '../../../src/search/campaign/batch.ts'
+import { formatPass } from '../../../src/search/campaign/pass-summary.ts'
 import {
   addCallCoverage,
   type CallCoverage,
-  formatCallCoverage,
   mergeShardCoverage,
 } from '../../../src/search/systematic/call-coverage.ts'
 import {
@@ -56,6 +57,8 @@ function cover(
   return search.coverage
 }
 
+const summarize = (callCoverage) => formatPass({ ...mergeBatches(), callCoverage })
+
 test('the summary counts the faults that repeated calls do not get', () => {
   const coverage = cover(createService('GET', 10), 10)
   expect(coverage).toMatchObject({
@@ -64,8 +67,8 @@ test('the summary counts the faults that repeated calls do not get', () => {
     omittedFaults: 12,
     omittedRepeats: 6,
   })
-  expect(formatCallCoverage(coverage)).toContain(
-    'Of 20 possible single faults, 12 were left out at repeated calls.',
+  expect(summarize(coverage)).toMatch(
+    /^Passed: 0 seeds; 8 faults .*\nNot tried: 12 faults at repeated calls/,
   )
   expect(addCallCoverage(coverage, coverage)).toMatchObject({
     possibleFaults: 40,
@@ -76,8 +79,8 @@ test('the summary counts the faults that repeated calls do not get', () => {
 test('it tells them from those that the budget left out, and from inconclusive ones', () => {
   const service = { ...createService('GET', 10), events: 15 }
   const coverage = cover(service, 10, { isOutOfTime: () => true })
-  expect(formatCallCoverage(coverage)).toMatch(
-    /survived 0 single .* Of \d+ possible single faults, 1 was inconclusive and \d+ were left out: \d+ at repeated calls, .* left out 7 single/,
+  expect(summarize(coverage)).toMatch(
+    /\nNot checked: 1 fault that had no effect or no verdict.\nNot tried: \d+ faults at repeated calls; 7 faults.* \(raise seeds\)/,
   )
 })
 

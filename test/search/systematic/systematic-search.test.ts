@@ -13,8 +13,8 @@ import { check } from 'lightcone/fast-check'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { describe, expect, test } from 'vitest'
 import { runCampaign } from '../../../src/search/campaign/campaign.ts'
+import { formatPass } from '../../../src/search/campaign/pass-summary.ts'
 import { findSearchedFailure } from '../../../src/search/campaign/searched-failure.ts'
-import { formatCallCoverage } from '../../../src/search/systematic/call-coverage.ts'
 import { describeFault } from '../../../src/simulator/faults/describe.ts'
 import { catchFailure } from '../../real-code/inline/run-once.ts'
 
@@ -87,7 +87,7 @@ describe('with serviceFaults()', () => {
   })
 
   test('a pass says what it covered', async () => {
-    const { callCoverage } = await run(charge(true), {
+    const { callCoverage, batch } = await run(charge(true), {
       faults: [serviceFaults({ kinds: ['drop'] })],
     })
     const skipped = { calls: [], singleFaults: 0, pairs: 0 }
@@ -99,7 +99,7 @@ describe('with serviceFaults()', () => {
       skipped,
       possibleFaults: 2,
     })
-    expect(formatCallCoverage(callCoverage!)).toBe('1 call survived 2 single faults and 2 pairs.')
+    expect(formatPass(batch)).toContain('; 2 faults and 2 pairs of faults at 1 call')
   })
 
   test('the calls of recovery code are failed too', async () => {
@@ -121,7 +121,7 @@ describe('with serviceFaults()', () => {
   test('with hundreds of calls, it keeps to its budget and names those left out', {
     tags: 'slow',
   }, async () => {
-    const { callCoverage } = await run(async (sim) => {
+    const { callCoverage, batch } = await run(async (sim) => {
       sim.node('sink', (node) => node.onMessage(() => {}))
       for (let index = 0; index < 175; index++) sim.send('sink', { type: `event${index}` })
       await sim.endFaults()
@@ -129,7 +129,9 @@ describe('with serviceFaults()', () => {
     const { runs, calls, skipped } = callCoverage!
     expect(runs).toBeLessThan(175)
     expect(calls.length + skipped.calls.length).toBe(175)
-    expect(formatCallCoverage(callCoverage!)).toMatch(/left out .* got no fault/)
+    expect(formatPass(batch)).toMatch(
+      /Not tried: .* any fault at \d+ calls \[.*…\] \(raise seeds\)/,
+    )
   })
 
   test('a diagnostic names the calls of the workload that got no fault', {

@@ -7,8 +7,8 @@ import { hasExpectedOutcome, type SavedOutcome } from '../../../platform/corpus/
 import type { LoadedScenario } from '../../../platform/runner/loader/scenario-loader.ts'
 import { formatCommand } from '../../../platform/shell-command.ts'
 import { addTallies } from '../../../search/campaign/batch.ts'
+import { formatPass, needsSummary } from '../../../search/campaign/pass-summary.ts'
 import { countEvents, countRuns, searchKinds } from '../../../search/runs/run-kinds.ts'
-import { formatCallCoverage } from '../../../search/systematic/call-coverage.ts'
 import { sumBy } from '../../../simulator/data/collections.ts'
 import type { DiagnosticCode } from '../../../simulator/kernel/diagnostic-codes.ts'
 import type { ReportedDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
@@ -53,9 +53,9 @@ export function formatRunDetails(report: RunReport): string {
     formatSavedReport(saved, unreadable),
     ...outcomes.map((outcome, row) => [...failures[row]!, ...formatStatisticalProblems(outcome)]),
     formatVerdictTable(outcomes, report),
-    outcomes.flatMap(({ file, batch: { callCoverage, failed } }) =>
-      callCoverage?.calls.length && failed === 0
-        ? `${file.name}: ${formatCallCoverage(callCoverage)}`
+    outcomes.flatMap(({ file, batch, decision }) =>
+      decision.verdict === 'passed' && needsSummary(batch)
+        ? formatPass(batch, { subject: file.name, seedOption: '--seeds' })
         : [],
     ),
     verbose ? formatMetricsReport(outcomes) : [],
@@ -76,11 +76,13 @@ export function formatRunTotals(report: RunReport): string {
     // Shards repeat the run without faults, which only the coverage counts once.
     systematicRuns: sumBy(batches, ({ callCoverage }) => callCoverage?.runs ?? 0),
   }
+  const searched = sumBy(searchKinds, (kind) => countRuns(total, kind))
+  const labelled = searchKinds
+    .filter((kind) => countRuns(total, kind) > 0)
+    .map((kind) => `${formatCount(countRuns(total, kind))} ${kind}`)
   const runs = [
     pluralize(total.seeds, 'seed'),
-    ...searchKinds
-      .filter((kind) => countRuns(total, kind) > 0)
-      .map((kind) => `${formatCount(countRuns(total, kind))} ${kind}`),
+    ...(verbose || searched === 0 ? labelled : [`${pluralize(searched, 'run')} of searches`]),
     ...(saved.length > 0 ? [pluralize(saved.length, 'saved failure')] : []),
   ]
   const events = total.events + sumBy(searchKinds, (kind) => countEvents(total, kind))

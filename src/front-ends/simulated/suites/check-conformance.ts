@@ -14,8 +14,8 @@ import {
 import { nameServers } from '../../../protocols/conformance/suite.ts'
 import { findCurrentNode, thenableAdvice } from '../../../real-code/inline/node/incarnation.ts'
 import type { Sim } from '../../../real-code/inline/sim-interface.ts'
+import { formatPass } from '../../../search/campaign/pass-summary.ts'
 import { emitDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
-import { pluralize } from '../../../simulator/kernel/number-format.ts'
 import type { Random } from '../../../simulator/kernel/random.ts'
 import { formatTime, type Micros, ms, seconds } from '../../../simulator/kernel/time.ts'
 import { uniform } from '../../../simulator/network/latency.ts'
@@ -33,7 +33,7 @@ import {
   problemNames,
   toleratesCrashes,
 } from './adapter.ts'
-import { describeOpenRequests } from './hanging-requests.ts'
+import { listOpenRequests } from './hanging-requests.ts'
 import { checkKeyValueAdapter, type KeyValueAdapter } from './key-value/adapter.ts'
 import { checkKeyValue } from './key-value/key-value-suite.ts'
 import { createViolation } from './model.ts'
@@ -192,10 +192,11 @@ export function checkConformance(
     isForRealCode: true,
   }
   const reportPass = (result: SimulatedResult) => {
+    const gaps = listOpenRequests(result.tried, tolerates)
+    if (!tolerates.crashes)
+      gaps.push({ type: 'off', text: 'crashes', advice: 'set tolerates.crashes' })
     if (result.failingRuns.length === 0)
-      console.log(
-        `The library passes as '${problem}' with ${pluralize(result.seeds, 'seed')}. ${describeOpenRequests(result.tried, tolerates)}`,
-      )
+      console.log(formatPass(result.batch, { subject: `as '${problem}'`, gaps }))
     return result
   }
   return simulateVariants(

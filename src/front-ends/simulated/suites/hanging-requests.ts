@@ -6,6 +6,7 @@
 import type { Tolerance } from '../../../protocols/conformance/fault-profiles.ts'
 import { findCurrentNode } from '../../../real-code/inline/node/incarnation.ts'
 import { markIdleWait } from '../../../real-code/inline/report/idle-wait.ts'
+import type { Gap } from '../../../search/campaign/pass-summary.ts'
 import { sumBy } from '../../../simulator/data/collections.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
 import { formatTime, type Micros } from '../../../simulator/kernel/time.ts'
@@ -111,11 +112,12 @@ export class OpenRequests<Request extends OpenRequest> {
   }
 }
 
-/** Returns the sentence of a pass on the requests that were open at the end of their runs. */
-export function describeOpenRequests(tried: ReadonlySet<string>, tolerates: Tolerance): string {
+/** For a pass: the requests that were open at the end of their runs, and may only be slow. */
+export function listOpenRequests(tried: ReadonlySet<string>, tolerates: Tolerance): Gap[] {
   const labels = [...tried].filter((label) => label.startsWith(countLabel))
   const count = sumBy(labels, (label) => Number.parseInt(label.slice(countLabel.length), 10))
-  if (count === 0) return 'No request to a healthy server stayed open.'
-  const advice = ' To demand that all settle, set tolerates: { hangingRequests: false }.'
-  return `${pluralize(count, 'request')} to healthy servers stayed open until the end of a run, and may only be slow.${tolerates.hangingRequests ? '' : advice}`
+  const text = `${pluralize(count, 'request')} that healthy servers had not answered when a run ended`
+  const advice =
+    tolerates.hangingRequests === false ? undefined : 'set tolerates.hangingRequests to false'
+  return count === 0 ? [] : [{ type: 'unchecked', text, advice }]
 }

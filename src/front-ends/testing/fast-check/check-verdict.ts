@@ -2,7 +2,6 @@
 
 import { listSkippedDistributions } from '../../../search/campaign/batch-diagnostics.ts'
 import { hasFewSeeds } from '../../../search/campaign/idle-checks.ts'
-import { formatLongRuns } from '../../../search/campaign/long-runs.ts'
 import { describeMissingProperties, describeReasons } from '../../../search/campaign/reason-text.ts'
 import {
   decideCampaign,
@@ -10,10 +9,11 @@ import {
   type TolerableReason,
 } from '../../../search/campaign/verdict.ts'
 import type { Diagnostic } from '../../../simulator/kernel/diagnostics.ts'
+import { pluralize } from '../../../simulator/kernel/number-format.ts'
 import { hasProperties, type Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
 import { describeEmptyHistory, type HistorySamples } from '../history-samples.ts'
 import { reportDecision } from '../report-diagnostics.ts'
-import { printCallCoverage } from '../scenario-test.ts'
+import { printPass } from '../scenario-test.ts'
 import type { CheckContext, PlanResults } from './plan-runs.ts'
 import { findPlanSource } from './plans.ts'
 import { findSearchObstacle } from './search-scope.ts'
@@ -67,8 +67,10 @@ export function concludeCheck(
     return 'too few plans'
   const error = reportDecision(decision, describeReasons(checked, batch, decision))
   if (error !== null) throw error
-  printCallCoverage(scenario, batch)
-  if (campaign.tally.longRuns) console.log(formatLongRuns(campaign.tally))
+  printPass(scenario, batch, {
+    seedOption: 'runs',
+    seeds: pluralize(batch.passed, 'generated run'),
+  })
   return 'passed'
 }
 

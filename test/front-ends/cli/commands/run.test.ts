@@ -66,7 +66,9 @@ test('a pass says what it covered, as a line and as data', async () => {
   const { code, out, err } = await cli('run once --json')
   const [{ seeds, callCoverage }] = parseLines(out)
   expect([code, seeds, callCoverage.calls.length]).toEqual([0, 100, 2])
-  expect(err).toContain(`once: 2 calls survived ${callCoverage.singleFaults} single faults`)
+  expect(err).toMatch(
+    RegExp(`Passed once: 100 seeds; ${callCoverage.singleFaults} faults .*at 2 calls`),
+  )
 })
 
 test('faults that fit no call count as not exercised', async () => {

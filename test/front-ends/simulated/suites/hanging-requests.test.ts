@@ -3,7 +3,7 @@ import { program } from 'lightcone/host'
 import { checkConformance, simulated } from 'lightcone/inline'
 import { describe, expect, it } from 'vitest'
 import {
-  describeOpenRequests,
+  listOpenRequests,
   OpenRequests,
 } from '../../../../src/front-ends/simulated/suites/hanging-requests.ts'
 import { findEffect } from '../../../../src/front-ends/simulated/suites/key-value/hanging-writes.ts'
@@ -16,7 +16,7 @@ const sleep = (delayMs) => new Promise((resolve) => setTimeout(resolve, delayMs)
 const strict = { tolerates: { hangingRequests: false } }
 
 async function readSummary(check): Promise<string> {
-  return describeOpenRequests((await check()).tried, {})
+  return listOpenRequests((await check()).tried, {})[0]?.text ?? 'none'
 }
 
 const calm = { corpus: false, seed: 1, servers: [3], swarm: { faults: ['none'], outage: [1] } }
@@ -78,7 +78,7 @@ describe.each(['sync', 'replicated-log', 'consensus'])('in %s', { tags: 'slow' }
       submit: (node, item) => (ignores(node, item) ? never() : submit(node, item)),
     }
     expect(await readSummary(() => check(adapter))).toMatch(
-      new RegExp(`^${ignored.size} requests to healthy servers stayed open`),
+      new RegExp(`^${ignored.size} requests that healthy servers had not answered`),
     )
     await check(adapter, {
       ...strict,
@@ -98,7 +98,7 @@ describe.each(['sync', 'replicated-log', 'consensus'])('in %s', { tags: 'slow' }
       { ...list, read: dropFirst },
       { ...options, fails: /'requests settle'.*A read is/s },
     )
-    expect(await readSummary(() => check({ ...list, read }, options))).toContain('No request to')
+    expect(await readSummary(() => check({ ...list, read }, options))).toBe('none')
   })
 
   it.each([
@@ -175,7 +175,7 @@ describe('in key-value', { tags: 'slow' }, () => {
       ...rest,
       put: (node, key, value) => (node.name === 'n2' ? never() : put(node, key, value)),
     }
-    expect(await readSummary(() => check(adapter))).toMatch(/^\d+ requests to healthy servers/m)
+    expect(await readSummary(() => check(adapter))).toMatch(/^\d+ requests that healthy servers/)
     await check(adapter, {
       ...strict,
       fails: /'requests settle' is violated.\nn2 never answers a put/,

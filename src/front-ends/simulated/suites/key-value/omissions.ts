@@ -1,6 +1,7 @@
 // The kinds of fault and request that a run of the key-value suite can have, and whether it had them.
 
 import type { Tolerance } from '../../../../protocols/conformance/fault-profiles.ts'
+import type { Gap } from '../../../../search/campaign/pass-summary.ts'
 import { getDuration } from '../../../../simulator/faults/traits.ts'
 import type { Client } from './client.ts'
 import type { Cluster } from './cluster.ts'
@@ -19,8 +20,12 @@ interface EndedRun {
 }
 
 interface Kind {
-  /** The switch in `tolerates` that can turn it off. */
-  readonly option?: keyof Tolerance
+  /** The switches in `tolerates` that can turn it off. */
+  readonly options?: readonly (keyof Tolerance)[]
+  /** The entry of `tolerates.permanent` that turns it on. */
+  readonly permanent?: 'crash' | 'clockJump'
+  /** The function of the adapter that it needs. */
+  readonly method?: 'cas' | 'delete' | 'members'
   /** Whether it applies only to programs, because a class cannot write files. */
   readonly needsFiles?: true
   hasHappened(run: EndedRun): boolean
@@ -67,37 +72,45 @@ const hasCompleted = (wanted: ChangeMethod) => (run: EndedRun) =>
 const membersKind = 'lists of members'
 
 const kinds: Readonly<Record<string, Kind>> = {
-  crashes: { option: 'crashes', hasHappened: (run) => listRestarts(run).length > 0 },
-  'crashes of a majority': { option: 'majorityCrashes', hasHappened: hasRestartedMajority },
+  crashes: { options: ['crashes'], hasHappened: (run) => listRestarts(run).length > 0 },
+  'crashes of a majority': {
+    options: ['crashes', 'majorityCrashes'],
+    hasHappened: hasRestartedMajority,
+  },
   'power loss': {
-    option: 'powerLoss',
+    options: ['crashes', 'powerLoss'],
     hasHappened: (run) => listRestarts(run).some(({ type }) => type === 'crash'),
   },
   'stops between file changes': {
+    options: ['crashes'],
     needsFiles: true,
     hasHappened: ({ interruptions: { tried } }) => tried.has('kill') || tried.has('crash'),
   },
   'torn writes': {
+    options: ['crashes', 'powerLoss'],
     needsFiles: true,
     hasHappened: ({ interruptions }) => interruptions.tried.has('tear'),
   },
   'servers that stay down': {
-    option: 'permanent',
+    permanent: 'crash',
     hasHappened: (run) => listStops(run).some(({ isFinal }) => isFinal),
   },
-  partitions: { option: 'partitions', hasHappened: hasFault(/^partition/) },
-  'lost messages': { option: 'loss', hasHappened: hasLostMessage },
+  partitions: { options: ['partitions'], hasHappened: hasFault(/^partition/) },
+  'lost messages': { options: ['loss'], hasHappened: hasLostMessage },
   'duplicate messages': {
-    option: 'duplicates',
+    options: ['duplicates'],
     hasHappened: ({ cluster }) => cluster.control.counters.duplicates > 0,
   },
-  'late messages': { option: 'delays', hasHappened: hasFault(/^(delay|clog)$/) },
-  pauses: { option: 'pauses', hasHappened: hasFault(/^pause$/) },
-  'clock drift': { option: 'clockDrift', hasHappened: hasFault(/^clockDrift$/) },
-  'clock jumps': { hasHappened: hasFault(/clockJump$/) },
-  cas: { hasHappened: hasReturned('cas') },
-  deletions: { hasHappened: hasReturned('delete') },
-  [membersKind]: { hasHappened: ({ client }) => client.membersCalls.some(({ names }) => names) },
+  'late messages': { options: ['delays'], hasHappened: hasFault(/^(delay|clog)$/) },
+  pauses: { options: ['pauses'], hasHappened: hasFault(/^pause$/) },
+  'clock drift': { options: ['clockDrift'], hasHappened: hasFault(/^clockDrift$/) },
+  'clock jumps': { permanent: 'clockJump', hasHappened: hasFault(/clockJump$/) },
+  cas: { method: 'cas', hasHappened: hasReturned('cas') },
+  deletions: { method: 'delete', hasHappened: hasReturned('delete') },
+  [membersKind]: {
+    method: 'members',
+    hasHappened: ({ client }) => client.membersCalls.some(({ names }) => names),
+  },
 }
 
 /** These are named only if the adapter can change the members. */
@@ -105,7 +118,7 @@ const changeKinds: Readonly<Record<string, Kind>> = {
   'adding a server': { hasHappened: hasCompleted('addServer') },
   'removing a server': { hasHappened: hasCompleted('removeServer') },
   'overlapping changes': {
-    option: 'overlappingChanges',
+    options: ['overlappingChanges'],
     hasHappened: ({ client }) => client.members.changes.some(({ overlaps }) => overlaps),
   },
 }
@@ -156,20 +169,33 @@ export function countChanges(tried: ReadonlySet<string>): { completed: number; o
 }
 
 /** Names what no run has had, with the option that has turned it off. */
-export function listOmissions(tried: ReadonlySet<string>, { adapter, tolerates }: Suite): string[] {
-  const canChange = adapter.addServer !== undefined
-  const hasFiles = adapter.program !== undefined
-  const isOff = (option: keyof Tolerance) =>
-    option === 'permanent' ? !tolerates.permanent?.includes('crash') : tolerates[option] === false
-  const omitted = Object.entries({ ...kinds, ...(canChange && changeKinds) })
-    .filter(([name, { needsFiles }]) => (hasFiles || !needsFiles) && !tried.has(toLabel(name)))
-    .map(([name, { option }]) => (option && isOff(option) ? `${name} (tolerates.${option})` : name))
+export function listOmissions(tried: ReadonlySet<string>, suite: Suite): Gap[] {
+  const canChange = suite.adapter.addServer !== undefined
+  const hasFiles = suite.adapter.program !== undefined
+  const untried = (text: string, advice?: string): Gap => ({ type: 'untried', text, advice })
   return [
-    ...omitted,
-    ...(hasFiles ? ['disk errors'] : []),
-    'other cluster sizes (servers)',
-    ...(canChange ? neverChanged : ['membership changes']),
+    ...Object.entries({ ...kinds, ...(canChange && changeKinds) })
+      .filter(([name, { needsFiles }]) => (hasFiles || !needsFiles) && !tried.has(toLabel(name)))
+      .map(([text, kind]): Gap => ({ text, ...explainOmission(kind, suite) })),
+    ...(hasFiles ? [untried('disk errors')] : []),
+    untried('other cluster sizes', 'set servers'),
+    ...(canChange
+      ? neverChanged.map((text) => untried(text))
+      : [untried('membership changes', 'add addServer and removeServer to the adapter')]),
   ]
+}
+
+function explainOmission(
+  { options = [], permanent, method }: Kind,
+  { adapter, tolerates }: Suite,
+): Omit<Gap, 'text'> {
+  if (permanent && !tolerates.permanent?.includes(permanent))
+    return { type: 'off', advice: `add '${permanent}' to tolerates.permanent` }
+  if (method && adapter[method] === undefined)
+    return { type: 'untried', advice: `add ${method} to the adapter` }
+  const option = options.find((name) => tolerates[name] === false)
+  const type = option === 'crashes' ? 'off' : 'untried'
+  return { type, advice: option && `set tolerates.${option}` }
 }
 
 /** Some profiles have the name of a kind. */

@@ -1,12 +1,14 @@
 // What a pass of the key-value suite has tried and left out.
 
+import { formatPass, type Gap } from '../../../../search/campaign/pass-summary.ts'
 import { sumBy } from '../../../../simulator/data/collections.ts'
 import { joinPhrases } from '../../../../simulator/data/format.ts'
 import type { Diagnostic } from '../../../../simulator/kernel/diagnostics.ts'
 import { pluralize } from '../../../../simulator/kernel/number-format.ts'
 import { formatTime } from '../../../../simulator/kernel/time.ts'
 import type { Run } from '../../../../simulator/simulation/simulation.ts'
-import { describeOpenRequests } from '../hanging-requests.ts'
+import type { SimulatedResult } from '../../inline-campaign.ts'
+import { listOpenRequests } from '../hanging-requests.ts'
 import { countChanges, getMembersCoverage, hasHadPeerMessages, listOmissions } from './omissions.ts'
 import type { Suite } from './settings.ts'
 
@@ -22,50 +24,42 @@ export const runNotes = {
 
 const hasNote = ({ stats }: Run, label: string) => label in stats.notes
 
-/**
- * @param allRuns Those of the seeds.
- * @param tried What `listTried` has returned in any run.
- * @param faults The episodes and profiles that apply to the store.
- */
+/** @param faults The episodes and profiles that apply to the store. */
 export function describePass(
-  allRuns: readonly Run[],
-  tried: ReadonlySet<string>,
+  result: SimulatedResult,
   suite: Suite,
   faults: readonly string[],
-  roughRunCount = 0,
 ): string {
-  const { consistency } = suite
-  const runs = allRuns.filter((run) => !hasNote(run, runNotes.skipped))
+  const { tried } = result
+  const runs = result.filter((run) => !hasNote(run, runNotes.skipped))
   if (runs.length === 0) return 'Nothing was tested, because setup took too long.'
-  const listDrawn = (name: string) => [
-    ...new Set(runs.map(({ plan }) => String(plan.parameters![name]))),
-  ]
+  const sizes = [...new Set(runs.map(({ plan }) => String(plan.parameters!.servers)))].sort()
   const undrawn = [...new Set(faults)].filter((name) => !tried.has(name))
   const answered = sumBy(
     runs,
     ({ history }) => history.filter(({ outcome }) => outcome === 'ok').length,
   )
-  return [
-    `${runs.length > 1 ? 'The store' : 'A single run'} passes as '${consistency}': ${pluralize(runs.length, 'seed')} with ${joinPhrases(listDrawn('servers').sort())} servers, ${pluralize(answered, 'successful request')}${roughRunCount > 0 ? `, and ${pluralize(roughRunCount, 'rough run')}` : ''}.`,
-    describeOpenRequests(tried, suite.tolerates),
-    ...describeChangeCount(tried),
-    `Not tried: ${joinPhrases(listOmissions(tried, suite))}.`,
-    ...(runs.some((run) => hasNote(run, runNotes.skippedServers))
-      ? ['Not compared: the copies of the servers that answered no read of a key.']
-      : []),
-    ...(getMembersCoverage(tried) === 'some'
-      ? ['Not compared: the members at servers that reported none, or after an unfinished change.']
-      : []),
-    ...(undrawn.length > 0 ? [`No run was spent on: ${undrawn.join(', ')}.`] : []),
-  ].join('\n')
-}
-
-function describeChangeCount(tried: ReadonlySet<string>): string[] {
   const { completed, open } = countChanges(tried)
-  if (completed + open === 0) return []
-  return [
-    `Changes of membership: ${completed} completed${open > 0 ? `, and ${open} never did` : ''}.`,
+  const formatChanges = (count: number) => `${pluralize(count, 'change')} of membership`
+  const unchecked = [
+    open > 0 && `${formatChanges(open)} that never completed`,
+    runs.some((run) => hasNote(run, runNotes.skippedServers)) &&
+      'the copies of the servers that answered no read of a key',
+    getMembersCoverage(tried) === 'some' &&
+      'the members at servers that reported none, or after an unfinished change',
   ]
+  const advice = 'raise seeds, or select them with swarm.faults'
+  return formatPass(result.batch, {
+    subject: `as '${suite.consistency}'`,
+    seeds: `${pluralize(runs.length, 'seed')} with ${joinPhrases(sizes)} servers and ${pluralize(answered, 'successful request')}`,
+    passed: completed > 0 ? [formatChanges(completed)] : [],
+    gaps: [
+      ...listOpenRequests(tried, suite.tolerates),
+      ...unchecked.flatMap((text): Gap[] => (text ? [{ type: 'unchecked', text }] : [])),
+      ...listOmissions(tried, suite),
+      ...undrawn.map((name): Gap => ({ type: 'untried', text: `'${name}'`, advice })),
+    ],
+  })
 }
 
 /** Lists what leaves the test undecided. */

@@ -123,37 +123,37 @@ describe('a correct store passes', { tags: 'slow' }, () => {
 describe('a pass', () => {
   it('names what no run has had, even if it is tolerated', async () => {
     const tolerates = { crashes: true, pauses: false }
-    const suite = { adapter: {}, consistency: 'linearizable', tolerates }
     const describeRuns = async (episode) => {
       const adapter = createSingleCopyStore()
-      const runs = await check(adapter, {
-        ...only(episode),
+      const suite = {
+        adapter,
+        consistency: 'linearizable',
         tolerates: { ...tolerates, powerLoss: false },
-      })
-      return describePass(runs, runs.tried, suite, ['contention', 'restarts']).split('\n').slice(2)
+      }
+      const runs = await check(adapter, { ...only(episode), tolerates: suite.tolerates })
+      return describePass(runs, suite, ['contention', 'restarts']).split('\n').slice(1)
     }
-    expect(await describeRuns('contention')).toEqual([
-      'Not tried: crashes, crashes of a majority, power loss, servers that stay down (tolerates.permanent), partitions, lost messages, duplicate messages, late messages, pauses (tolerates.pauses), clock drift, clock jumps, deletions, lists of members, other cluster sizes (servers) and membership changes.',
-      'No run was spent on: restarts.',
-    ])
-    expect((await describeRuns('restarts'))[0]).toMatch(/^Not tried: power loss, .* cas, /)
+    expect(await describeRuns('contention')).toMatchInlineSnapshot()
+    expect((await describeRuns('restarts'))[0]).toMatch(/^Not tried: power loss .* cas; /)
   })
 
   it('counts its rough runs', { tags: 'slow' }, async () => {
     const runs = await check(createSingleCopyStore(), { seeds: 5 })
     const suite = { adapter: {}, consistency: 'linearizable', tolerates: {} }
-    expect(describePass(runs, runs.tried, suite, [], runs.roughRuns)).toContain('and 2 rough runs.')
+    expect(describePass(runs, suite, [])).toMatch(
+      /^Passed as 'linearizable': 5 seeds .*; 2 runs under heavier stress/,
+    )
   })
 
   it('counts neither the skipped runs nor the servers that refuse reads', async () => {
     const suite = { adapter: {}, consistency: 'eventual', tolerates: {} }
     const skipped = await check(createRoutedStore(15_000), only('lossy'))
     const runs = await check({ ...createSingleCopyStore(), consistency: 'eventual' }, { seeds: 2 })
-    expect(
-      describePass([...skipped, ...runs], new Set([...skipped.tried, ...runs.tried]), suite, [
-        'lossy',
-      ]),
-    ).toMatch(/2 seeds.*Not compared.*spent on: lossy/s)
+    const tried = new Set([...skipped.tried, ...runs.tried])
+    const both = Object.assign([...skipped, ...runs], { tried, batch: runs.batch })
+    expect(describePass(both, suite, ['lossy'])).toMatch(
+      /2 seeds.*Not checked: the copies.*'lossy' \(raise seeds/s,
+    )
   })
 
   it('warns if the faults have missed the store', async () => {

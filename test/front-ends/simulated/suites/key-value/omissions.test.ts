@@ -104,7 +104,7 @@ const items: Record<string, [...Test[], Test]> = {
 }
 
 const listItems = (tried, adapter) =>
-  listOmissions(tried, { adapter, tolerates: { permanent: ['crash'] } })
+  listOmissions(tried, { adapter, tolerates: { permanent: ['crash'] } }).map(({ text }) => text)
 
 async function isListed(item: string, [adapter, faults, tolerates = {}]: Test): Promise<boolean> {
   const { tried } = await check(adapter, { ...only(faults), tolerates })
@@ -116,7 +116,7 @@ describe('"Not tried"', () => {
     expect(listItems(new Set(), { ...files, addServer() {} })).toEqual([
       ...Object.keys(items),
       'disk errors',
-      'other cluster sizes (servers)',
+      'other cluster sizes',
       'fewer members than at the start',
       'requests to removed servers',
     ])
@@ -148,7 +148,7 @@ it('a pass counts each change once', { tags: 'slow' }, async () => {
   // The only run is repeated, as a check of determinism.
   const runs = await check(adapter, only('join-and-leave'))
   const suite = { adapter, consistency: 'linearizable', tolerates: {} }
-  expect(describePass(runs, runs.tried, suite, [])).toContain(
-    'Changes of membership: 1 completed, and 1 never did.',
+  expect(describePass(runs, suite, [])).toMatch(
+    /; 1 change of membership\.\nNot checked: .*1 change of membership that never completed/,
   )
 })

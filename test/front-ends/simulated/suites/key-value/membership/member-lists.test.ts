@@ -23,7 +23,7 @@ const createStore = (report: () => unknown) => ({
 
 async function summarize(adapter, options = run): Promise<string> {
   const runs = await check(adapter, options)
-  return describePass(runs, runs.tried, { adapter, consistency: 'linearizable', tolerates: {} }, [])
+  return describePass(runs, { adapter, consistency: 'linearizable', tolerates: {} }, [])
 }
 
 describe('the members that a server reports', () => {
@@ -46,7 +46,7 @@ describe('the members that a server reports', () => {
     ))
 
   it.each([refuse, never])('are named as not compared if it has no answer', async (report) => {
-    expect(await summarize(createStore(report))).toContain('Not compared: the members')
+    expect(await summarize(createStore(report))).toMatch(/^Not checked: .*the members at/m)
   })
 
   it('must be answered with hangingRequests: false', () =>
