@@ -118,8 +118,8 @@ function listCallGaps(coverage: CallCoverage, advice: string): Gap[] {
       'untried',
       [
         ...listFaultCounts(skipped.singleFaults, skipped.pairs),
-        skipped.calls.length > 0 && `any fault at ${formatCalls(skipped.calls)}`,
         coverage.hasUntriedChanges && 'more orders of calls',
+        skipped.calls.length > 0 && `any fault at ${formatCalls(skipped.calls)}`,
       ],
       advice,
     ),

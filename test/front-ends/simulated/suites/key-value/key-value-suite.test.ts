@@ -133,7 +133,12 @@ describe('a pass', () => {
       const runs = await check(adapter, { ...only(episode), tolerates: suite.tolerates })
       return describePass(runs, suite, ['contention', 'restarts']).split('\n').slice(1)
     }
-    expect(await describeRuns('contention')).toMatchInlineSnapshot()
+    expect(await describeRuns('contention')).toMatchInlineSnapshot(`
+      [
+        "Not tried: crashes; crashes of a majority; partitions; lost messages; duplicate messages; late messages; clock drift; power loss (set tolerates.powerLoss); pauses (set tolerates.pauses); deletions (add delete to the adapter); lists of members (add members to the adapter); other cluster sizes (set servers); membership changes (add addServer and removeServer to the adapter); 'restarts' (raise seeds, or select them with swarm.faults).",
+        "Off by default: servers that stay down (add 'crash' to tolerates.permanent); clock jumps (add 'clockJump' to tolerates.permanent).",
+      ]
+    `)
     expect((await describeRuns('restarts'))[0]).toMatch(/^Not tried: power loss .* cas; /)
   })
 
