@@ -24,9 +24,9 @@ const CORE: readonly Row[] = [
     'the simulator and the model checker; also Raft, Paxos, commit and consistent hashing',
     'modelling',
   ],
-  ['core', 'the most common of those names, with a shorter start-up', 'typescript'],
+  ['core', 'the most common of those names, with a shorter start-up', 'test-runners'],
   ['inline', 'your async code and npm packages as the nodes of a test', 'inline'],
-  ['vitest', 'matchers and test suites for scenarios', 'tests'],
+  ['vitest', 'matchers and test suites for scenarios', 'ci'],
   ['fast-check', 'plans and workloads from fast-check', 'property-based-tests'],
   ['conformance', 'ready-made suites for your protocol', 'conformance'],
   ['course', 'exercises and figures for your own course', 'teaching'],
@@ -52,7 +52,7 @@ const PLATFORM: readonly Row[] = [
   ['hermetic', 'a setup file that blocks real servers even before the first test', 'isolation'],
   ['jest-preset', 'a preset for Jest', 'test-runners'],
   ['jest-environment', 'the environment of that preset', 'test-runners'],
-  ['vitest-pool', "warm threads in vitest's watch mode", 'tests'],
+  ['vitest-pool', "warm threads in vitest's watch mode", 'test-runners'],
 ]
 
 const CATALOGUE: readonly Row[] = [

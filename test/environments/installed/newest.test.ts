@@ -6,6 +6,7 @@ import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, inject, it } from 'vitest'
 import { extractExamples } from '../../product/docs/examples.ts'
+import { extractFastCheckExamples } from '../../product/docs/fast-check-examples.ts'
 import { extractFiles, readManual } from '../../product/docs/pages.ts'
 import {
   createGuardProject,
@@ -84,10 +85,7 @@ describe.each([
 
   describe('fast-check', () => {
     it("passes the guide's tests, and finds the bug that it plants", () => {
-      const [correct, buggy] = extractExamples(
-        readPage('docs/property-based-tests.md'),
-        'independent',
-      )
+      const { correct, buggy } = extractFastCheckExamples()
       writeFiles(correct.files)
       const tests = Object.keys(correct.files).filter((name) => name.includes('.test.'))
       expect(tests.flatMap(listOutcomes)).toEqual(Array(5).fill('passed'))

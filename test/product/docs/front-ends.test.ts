@@ -1,4 +1,4 @@
-// Tests each cell of the table of front ends and their runs in docs/internals/kinds-of-run.md.
+// Tests each cell of the table of front ends and their runs in docs/combinations.md.
 
 import { readFileSync } from 'node:fs'
 import * as fc from 'fast-check'
@@ -75,7 +75,7 @@ const frontEnds: Record<string, FrontEnd> = {
 }
 
 const [header, _rule, ...rows] = /^\| Front end \| Systematic.*?\n\n/ms
-  .exec(readFileSync('docs/internals/kinds-of-run.md', 'utf8'))![0]
+  .exec(readFileSync('docs/combinations.md', 'utf8'))![0]
   .trim()
   .split('\n')
   .map((line) => line.slice(2, -2).split(' | '))

@@ -2,26 +2,32 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { VitestProject } from '../../platform/corpus/vitest-project.ts'
-import { extractFiles, readManual } from './pages.ts'
+import { extractFiles, type Page, readManual } from './pages.ts'
+import { createVitestProject } from './vitest-project.ts'
 
-const page = readManual().find(({ path }) => path === 'docs/recipes/quick-suite.md')!
+const [page, runnersPage] = ['docs/ci.md', 'docs/test-runners.md'].map(
+  (name) => readManual().find(({ path }) => path === name)!,
+)
+
+const readFile = (from: Page, file: string) =>
+  extractFiles(from).find(({ name }) => name === file)!.text
 
 const imports = `import { chaos, races, serviceFaults } from 'lightcone'
 import { simulated } from 'lightcone/inline'
 import { expect, test } from 'vitest'
 `
 
-/** Has the recipe's configuration, and runs its files in the order of their names. */
+/** Has the guide's configuration, and runs its files in the order of their names. */
 function createProject(): VitestProject {
   const project = new VitestProject()
   onTestFinished(() => project.remove())
-  project.write('recipe.mjs', extractFiles(page)[0]!.text)
+  project.write('guide.mjs', readFile(page, 'vitest.config.ts'))
   project.write(
     'vitest.config.mjs',
-    `import recipe from './recipe.mjs'
+    `import guide from './guide.mjs'
     class Sequencer { sort = (files) => files.sort((a, b) => a.moduleId.localeCompare(b.moduleId)) }
     export default { test: {
-      ...recipe.test,
+      ...guide.test,
       server: { deps: { external: [/dist/] } },
       reporters: ['default', ['json', { outputFile: 'report.json' }]],
       maxWorkers: 1,
@@ -31,7 +37,17 @@ function createProject(): VitestProject {
   return project
 }
 
-describe('the recipe for a quick suite', { tags: 'slow' }, () => {
+it('the tests for seeds and for shared processes pass', { tags: 'slow' }, () => {
+  const files = {
+    'seeds.ts': readFile(page, 'seeds.ts'),
+    'echo.sim.test.ts': readFile(page, 'echo.sim.test.ts'),
+    'stock.sim.test.ts': readFile(runnersPage, 'stock.sim.test.ts'),
+  }
+  const flags = ['--no-isolate', '--maxWorkers=1', '--testTimeout=300000']
+  expect(createVitestProject()(files, ...flags)).toMatchObject({ success: true, numPassedTests: 2 })
+})
+
+describe('a quick suite', { tags: 'slow' }, () => {
   it('shares modules, and keeps saved failures and other projects apart', () => {
     const project = createProject()
     const writeTest = (file: string, title: string) =>

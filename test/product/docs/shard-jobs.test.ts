@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { readManual } from './pages.ts'
 
-const { blocks } = readManual().find(({ path }) => path === 'docs/many-machines.md')!
+const { blocks } = readManual().find(({ path }) => path === 'docs/command-line.md')!
 const file = (name: string) => blocks.find(({ info }) => info === `yaml ${name}`)!.text
 
 it('has a Job that the published schema of Kubernetes allows', () => {

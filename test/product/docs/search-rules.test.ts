@@ -3,7 +3,7 @@ import { BuiltCommand } from '../../front-ends/cli/built-command.ts'
 import { extractFiles, readManual } from './pages.ts'
 
 it('the recipe for a contest finds a mistake of Paxos', { tags: 'slow' }, async () => {
-  const page = readManual().find(({ path }) => path.endsWith('rare-bugs.md'))!
+  const page = readManual().find(({ path }) => path === 'docs/search-rules.md')!
   const { text } = extractFiles(page).find(({ name }) => name === 'contested.ts')!
   const command = new BuiltCommand()
   onTestFinished(() => command.remove())
