@@ -5,7 +5,6 @@
 import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, inject, it } from 'vitest'
-import { extractExamples } from '../../product/docs/examples.ts'
 import { extractFastCheckExamples } from '../../product/docs/fast-check-examples.ts'
 import { extractFiles, readManual } from '../../product/docs/pages.ts'
 import {
