@@ -6,7 +6,7 @@ import { createVitestProject } from './vitest-project.ts'
 
 test("the guide's code follows its model, until it is changed", { tags: 'slow' }, () => {
   const runVitest = createVitestProject()
-  const page = readManual().find(({ path }) => path === 'docs/check-a-design.md')
+  const page = readManual().find(({ path }) => path === 'docs/model-checking.md')
   const [correct, changed] = extractExamples(page, 'independent').map(
     ({ files }) => runVitest(files).testResults[0].assertionResults[0],
   )
