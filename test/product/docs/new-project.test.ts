@@ -8,11 +8,7 @@ import { extractFiles, readManual } from './pages.ts'
 const pages = readManual()
 
 /** The pages that a newcomer copies from, and that need no further package. */
-const firstPages = [
-  'README.md',
-  'docs/shipped-protocols.md',
-  'docs/recipes/scripted-interleaving.md',
-]
+const firstPages = ['README.md', 'docs/test-a-protocol.md', 'docs/recipes/scripted-interleaving.md']
 
 const tableOfLogs = `
 import { always, cluster, eventually, eventuallyAlways, later, scenario, sometimes } from 'lightcone'
