@@ -8,32 +8,62 @@ import { extractExamples } from './examples.ts'
 import { expectExcerpt } from './excerpt.ts'
 import { readManual } from './pages.ts'
 
-const guides = [
-  { path: 'docs/key-value.md', example: 'key-value', findingCount: 1 },
-  { path: 'docs/membership.md', example: 'ring', findingCount: 2 },
-].map(({ path, example, findingCount }) => {
-  const page = readManual().find((other) => other.path === path)!
-  const readExample = (name: string) => readFileSync(`examples/${example}/${name}`, 'utf8')
-  const blocks = [{ info: 'js server.mjs', text: readExample('server.mjs') }, ...page.blocks]
-  const [broken, fixed] = extractExamples({ ...page, blocks }, 'cumulative')
-  return { path, findingCount, page, blocks, broken, fixed, adapter: readExample('check.mjs') }
-})
+const pages = readManual()
+const guide = pages.find(({ path }) => path === 'docs/key-value.md')!
+const reference = pages.find(({ path }) => path === 'docs/conformance.md')!
 
-test.each(guides)('$path shows the shipped adapter', ({ broken, adapter }) => {
-  expect(broken.files['check.mjs']).toBe(adapter)
-})
+const ringStart = guide.text.indexOf('## Add and remove servers')
+const ringBlocks = guide.blocks.filter(({ text }) => guide.text.indexOf(text) > ringStart)
+const quorumBlocks = guide.blocks.filter((block) => !ringBlocks.includes(block))
 
-test('the guides list every episode', () => {
-  const names = guides.flatMap(({ page: { text } }) =>
-    text.slice(text.indexOf('| Episode |')).match(/(?<=^\| `|^\| `[\w-]+`, `)[\w-]+/gm),
+const stores = [
+  {
+    example: 'key-value',
+    blocks: quorumBlocks,
+    findingCount: 1,
+    summary: `The store passes as 'linearizable': …
+No request to a healthy server stayed open.
+Not tried: crashes (tolerates.crashes), …, cas, deletions, lists of members, disk errors, other cluster sizes (servers) and membership changes.`,
+  },
+  {
+    example: 'ring',
+    blocks: ringBlocks,
+    findingCount: 2,
+    summary: `The store passes as 'linearizable': …
+Changes of membership: … completed.
+Not tried: …, fewer members than at the start and requests to removed servers.`,
+  },
+].map((store) => {
+  const shipped = ['server.mjs', 'check.mjs'].map((name) => ({
+    info: `js ${name}`,
+    text: readFileSync(`examples/${store.example}/${name}`, 'utf8'),
+  }))
+  const diffs = store.blocks.filter(({ info }) => info.startsWith('diff'))
+  const [broken, fixed] = extractExamples(
+    { ...guide, blocks: [...shipped, ...diffs] },
+    'cumulative',
   )
+  return { ...store, broken, fixed }
+})
+
+test('the guide shows the shipped adapters', () => {
+  const [quorum, ring] = stores.map(({ broken }) => broken.files['check.mjs'])
+  expect(quorum).toBe(quorumBlocks[0]!.text)
+  expect(ring).toContain(ringBlocks[0]!.text)
+})
+
+test('the reference lists every episode', () => {
+  const names = reference.text
+    .split('\n\n')
+    .filter((paragraph) => paragraph.startsWith('| Episode |'))
+    .flatMap((table) => table.match(/(?<=^\| `|^\| `[\w-]+`, `)[\w-]+/gm))
   expect(names.toSorted()).toEqual(Object.keys(episodes).toSorted())
 })
 
-test.each(guides)(
-  'the example of $path fails as shown, and its fix passes the saved failure',
+test.each(stores)(
+  'the example $example fails as shown, and its fix passes the saved failure',
   { tags: 'slow' },
-  ({ blocks, broken, fixed, findingCount }) => {
+  ({ blocks, broken, fixed, findingCount, summary }) => {
     const project = new BuiltCommand()
     onTestFinished(() => project.remove())
     const { folder, main } = project
@@ -51,6 +81,6 @@ test.each(guides)(
     expect(report.match(/No single copy/g)).toHaveLength(findingCount)
     const { status, stdout, stderr } = run(fixed, "seeds: 2, diagnostics: 'error', ")
     expect(status, stderr).toBe(0)
-    expectExcerpt(stdout, fixed.output)
+    expectExcerpt(stdout, summary)
   },
 )
