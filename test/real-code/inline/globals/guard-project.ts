@@ -33,7 +33,7 @@ export function createGuardProject(
       "import { forms } from './forms.mjs'",
       "import { simulated } from 'lightcone/inline'",
     ]
-    // An early copy of a native function cannot be guarded, as docs/isolation.md says.
+    // An early copy of a native function cannot be guarded, as docs/inline-limits.md says.
     if (order === 'before') lines.push('delete forms.copied.sqlite')
     else lines.reverse()
     return `${preamble}

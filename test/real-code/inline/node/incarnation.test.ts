@@ -234,7 +234,7 @@ test('a replacement file can define a base class that calls the fake', () => {
 
 test("the manual's adapter gives a driver with callbacks the calls of a fake", () => {
   const [, adapter] = /with callbacks\n.*?```js\n(.*?)```/s.exec(
-    readFileSync('docs/program-fakes.md', 'utf8'),
+    readFileSync('docs/fake-rules.md', 'utf8'),
   )!
   const mysql2 = writeTempFile(adapter!, 'mysql2.mjs')
   const main = writeTempFile(
