@@ -14,6 +14,7 @@ import { dirname, join, resolve } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import type { JsonTestResult } from 'vitest/reporters'
 import type { Example } from '../../product/docs/examples.ts'
+import { expectExcerpt } from '../../product/docs/excerpt.ts'
 
 const recipePackages = [
   'pg',
@@ -85,19 +86,13 @@ export class ExampleProject {
       expect
         .soft(statuses, `${folder}: ${errors}`)
         .toEqual([failure === undefined ? 'passed' : 'failed', ...others])
-      if (failure !== undefined) expectExcerpt(errors, failure, folder)
-      if (output !== undefined) expectExcerpt(stdout, output, folder)
+      if (failure !== undefined) expectSample(errors, failure, folder)
+      if (output !== undefined) expectSample(stdout, output, folder)
     }
   }
 }
 
-/**
- * In `shown`, an ellipsis matches any text. The numbers and times of steps are not compared, because
- * the `fetch` of each Node version opens its connections at other moments.
- */
-function expectExcerpt(actual: string, shown: string, label: string): void {
-  const removeTimes = (text: string) =>
-    text.replace(/^([! ]) +\d+\. +[\d.]+ m?s {2}/gm, '$1 ').replace(/^ {9,}/gm, '    ')
-  for (const part of removeTimes(shown).split(/…\n?/))
-    expect.soft(removeTimes(actual), label).toContain(part)
+/** Reports a mismatch softly, so that one run lists every stale sample. */
+function expectSample(actual: string, shown: string, folder: string): void {
+  expect.soft(() => expectExcerpt(actual, shown), `${folder}: ${actual}`).not.toThrow()
 }
