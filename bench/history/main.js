@@ -1,5 +1,5 @@
 // Measures each case in a process of its own, and fails if a bug is missed. The arguments are
-// names of cases, and `--fixed`. See docs/package-bugs.md.
+// names of cases, and `--fixed`. See docs/evaluations.md.
 import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, symlinkSync, unlinkSync } from 'node:fs'
 import { basename, resolve } from 'node:path'

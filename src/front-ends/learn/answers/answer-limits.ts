@@ -1,5 +1,5 @@
 // The limits of an answer in every front end. They count, so that no verdict depends on a machine's
-// speed or on the size of its stack. docs/grading.md states them.
+// speed or on the size of its stack. docs/course-rules.md states them.
 
 /** The most loop iterations and function calls in an exercise, and in one part of a lab. */
 export const STEPS_MAX = { exercise: 200_000_000, labPart: 2_000_000_000 }
