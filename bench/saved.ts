@@ -1,9 +1,8 @@
 /**
  * `npm run bench -- saved [filter words] [--folder <path>]`: saves a failure of each planted bug,
  * as found and shrunk. Then checks it, without any seeds, after each of four unrelated edits and
- * after the fix. Does the same with what a test's report gives to keep: a token or, for a long plan,
- * a file. Exits with 1 if a fixed version fails.
- * `--folder` keeps the saved failures for a later run. `--reports` checks only what reports give.
+ * after the fix. Exits with 1 if a fixed version fails. `--folder` keeps the saved failures for a
+ * later run.
  */
 import { spawnSync } from 'node:child_process'
 import {
@@ -47,7 +46,7 @@ const bugs = [
 const edits = ['hello', 'ping', 'jitter', 'retune']
 const command = resolve('dist/cli/main.js')
 const { values, positionals: words } = parseArgs({
-  options: { folder: { type: 'string' }, reports: { type: 'boolean' } },
+  options: { folder: { type: 'string' } },
   allowPositionals: true,
 })
 const project = values.folder ?? mkdtempSync(join(tmpdir(), 'lightcone-saved-'))
@@ -61,10 +60,8 @@ function listFiles(folder: string, extension: string): string[] {
 
 function writeProject(edit: string): void {
   mkdirSync(join(project, 'node_modules'), { recursive: true })
-  for (const [name, target] of Object.entries({ lightcone: '.', vitest: 'node_modules/vitest' })) {
-    const link = join(project, 'node_modules', name)
-    if (!existsSync(link)) symlinkSync(resolve(target), link, 'junction')
-  }
+  const link = join(project, 'node_modules/lightcone')
+  if (!existsSync(link)) symlinkSync(resolve('.'), link, 'junction')
   writeFileSync(join(project, 'package.json'), '{ "type": "module" }')
   for (const folder of ['bench/search-targets', 'bench/saved'])
     cpSync(folder, project, { recursive: true })
@@ -91,16 +88,10 @@ function runNode(args: readonly string[], env: Record<string, string>): string {
   return stdout.trim()
 }
 
-function keepFromReport(report: string, corpus: string): void {
-  const [kept] =
-    /lc1_[\w-]+/.exec(report) ?? /(?<=replay |Saved as |commit )\S+\.json/.exec(report) ?? []
-  if (kept !== undefined) writeFileSync(join(corpus, 'kept.txt'), kept)
-}
-
 function save(model: string, bug: string, corpus: string): void {
   const env = { BUG: bug, SERVICE: bug }
   if (model === 'inline') {
-    keepFromReport(runNode(['services.js', corpus, 'save'], env), corpus)
+    runNode(['services.js', corpus, 'save'], env)
     return
   }
   for (const first of [1, 1_001, 2_001]) {
@@ -122,27 +113,21 @@ function save(model: string, bug: string, corpus: string): void {
     const [file, ...others] = listFiles(corpus, '.json')
     if (file === undefined) continue
     for (const other of others) rmSync(other)
-    keepFromReport(runNode(['kept-line.js', model, file, 'report'], env), corpus)
-    if (!values.reports)
-      runNode([command, 'explain', file, '--alone', '--corpus', join(corpus, 'shrunk')], env)
+    runNode([command, 'explain', file, '--alone', '--corpus', join(corpus, 'shrunk')], env)
     return
   }
 }
 
 /** Returns the result of each file in the corpus. */
 function check(model: string, corpus: string, env: Record<string, string>): Result[] {
-  if (model === 'inline') return [checkKept(model, listFiles(corpus, '.json')[0]!, env)]
+  if (model === 'inline')
+    return [runNode(['services.js', listFiles(corpus, '.json')[0]!, 'check'], env) as Result]
   const lines = runNode([command, 'corpus', 'list', '--json', '--corpus', corpus], env).split('\n')
   return lines.map((line) => {
     const { outcome, stale } = JSON.parse(line)
     if (outcome === 'passes') return stale ? 'stale' : 'holds'
     return outcome === 'reproduced' || outcome === 'drifted' ? 'fails' : 'undecided'
   })
-}
-
-function checkKept(model: string, kept: string, env: Record<string, string>): Result {
-  const args = model === 'inline' ? ['services.js', kept, 'check'] : ['kept-line.js', model, kept]
-  return runNode(args, env) as Result
 }
 
 function formatCounts(results: readonly Result[]): string {
@@ -156,44 +141,29 @@ function printRow(title: string, cells: readonly string[]): void {
   console.log(title.padEnd(54) + cells.map((cell) => cell.padEnd(14)).join(''))
 }
 
-const totals = new Map<string, { edited: Result[]; fixed: Result[] }>()
-
-function measure(
-  title: string,
-  form: string,
-  bug: string,
-  run: (env: Record<string, string>) => Result[],
-): void {
-  const afterEdits = edits.map((EDIT) => run({ SERVICE: bug, BUG: bug, EDIT }))
-  const afterFix = run({ SERVICE: bug, BUG: '' })
-  const { edited = [], fixed = [] } = totals.get(form) ?? {}
-  totals.set(form, { edited: [...edited, ...afterEdits.flat()], fixed: [...fixed, ...afterFix] })
-  printRow(
-    title,
-    [...afterEdits, afterFix].map((results) => results.join('/')),
-  )
-}
+const edited: Result[] = []
+const fixed: Result[] = []
 
 printRow('', [...edits, 'fixed'])
 for (const [model, bug] of bugs) {
   const title = `${model} ${bug}`
   if (!words.every((word) => title.includes(word))) continue
-  const corpus = resolve(project, values.reports ? 'reported' : 'saved', bug)
+  const corpus = resolve(project, 'saved', bug)
   if (!existsSync(corpus)) save(model, bug, corpus)
   if (!existsSync(corpus)) {
     printRow(title, ['not found'])
     continue
   }
-  if (values.reports) console.log(title)
-  else measure(title, 'saved files', bug, (env) => check(model, corpus, env))
-  const kept = readFileSync(join(corpus, 'kept.txt'), 'utf8')
-  const isToken = kept.startsWith('lc1_')
-  const label = isToken ? `  its token of ${kept.length} characters` : "  its report's file"
-  measure(label, isToken ? 'tokens' : "reports' files", bug, (env) => [checkKept(model, kept, env)])
+  const afterEdits = edits.map((EDIT) => check(model, corpus, { SERVICE: bug, BUG: bug, EDIT }))
+  const afterFix = check(model, corpus, { SERVICE: bug, BUG: '' })
+  edited.push(...afterEdits.flat())
+  fixed.push(...afterFix)
+  printRow(
+    title,
+    [...afterEdits, afterFix].map((results) => results.join('/')),
+  )
 }
-for (const [form, { edited, fixed }] of totals) {
-  console.log(`\nThe ${form} with the bug, after an edit: ${formatCounts(edited)}`)
-  console.log(`After the fix: ${formatCounts(fixed)}`)
-  if (fixed.includes('fails')) process.exitCode = 1
-}
+console.log(`\nWith the bug, after an edit: ${formatCounts(edited)}`)
+console.log(`After the fix: ${formatCounts(fixed)}`)
+if (fixed.includes('fails')) process.exitCode = 1
 if (values.folder === undefined) rmSync(project, { recursive: true })
