@@ -7,6 +7,7 @@ import type { BaseFinder } from '../../search/departures/base.ts'
 import { type Comparison, RunComparer } from '../../search/departures/compare-step.ts'
 import type { Change } from '../../simulator/data/change.ts'
 import { cloneGraph } from '../../simulator/data/clone.ts'
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import { mayHideState, withDeclaredContents } from '../../simulator/data/hidden-state.ts'
 import type { AnyMessage } from '../../simulator/node/context.ts'
 import type { EventDescriber, EventDescription } from '../../simulator/node/event-describer.ts'
@@ -110,6 +111,7 @@ class Annotator implements Interceptor {
   private readonly changes = new Map<number, Change[]>()
   private readonly eventsWithHiddenState = new Set<number>()
   private readonly clockOffsets = new Map<number, number>()
+  private readonly clockReadings = new Map<string, Map<number, number>>()
   private readonly roles = new Map<number, string | null>()
   private readonly descriptions = new Map<number, EventDescription | undefined>()
   private readonly comparisons = new Map<number, Comparison | undefined>()
@@ -216,7 +218,7 @@ class Annotator implements Interceptor {
     if (instance.generator !== null)
       this.generatorCalls.set(event.index, this.lastWaits.get(instance.id))
     try {
-      const rule = findCalledRule(() => this.recordFunctions(instance, proceed))
+      const rule = findCalledRule(() => this.recordStep(instance, proceed))
       if (rule !== null)
         this.sources.set(
           event.index,
@@ -236,7 +238,7 @@ class Annotator implements Interceptor {
     if (this.functionRecorder !== null && !definition.isUserKind && !definition.isReal)
       instance.ctx.options = this.functionRecorder.watch(options)
     try {
-      this.recordFunctions(instance, proceed)
+      this.recordStep(instance, proceed)
     } catch (error) {
       // The node crashes next, and what that does to its files is not a part of its start.
       this.annotateUpTo(this.simulation.journal!.length)
@@ -288,7 +290,10 @@ class Annotator implements Interceptor {
   }
 
   /** Runs a step, and records the user's functions that it calls, even if one of them throws. */
-  private recordFunctions({ id }: NodeInstance, proceed: () => void): void {
+  private recordStep(instance: NodeInstance, proceed: () => void): void {
+    const { id, environment } = instance
+    const readings = getOrCreate(this.clockReadings, id, () => new Map<number, number>())
+    readings.set(environment.steadyNow(instance), environment.now)
     try {
       withFunctionWatcher(this.functionRecorder, proceed)
     } finally {
@@ -364,6 +369,8 @@ class Annotator implements Interceptor {
       state: instance.spec.definition.database === undefined ? state : {},
       timers: listPendingTimers(instance),
       clockOrigin: getMonotonicOrigin(instance.environment.locate(instance, id).machine),
+      clockReadings: this.clockReadings.get(id),
+      hasClockDrift: (instance.clock?.driftMax ?? 0) > 0,
       pendingCall: instance.generator?.pendingCall,
       pending: this.describers.get(id)?.listPending() ?? null,
       handles: this.describers.get(id)?.listHandles?.() ?? null,

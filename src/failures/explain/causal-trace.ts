@@ -68,6 +68,9 @@ export interface FinalNode {
   readonly hasHiddenTimers?: true
   /** What its monotonic clock (`ctx.steadyNow`) read at the start of the run, in µs. */
   readonly clockOrigin: number
+  /** The time of each of its steps, by what that clock read then. */
+  readonly clockReadings: ReadonlyMap<number, number> | undefined
+  readonly hasClockDrift: boolean
   /** The call without a timeout that a generator waits in. */
   readonly pendingCall?: { readonly to: string; readonly type: string } | undefined
   /** What a Node.js program is waiting for; `null` for other nodes. */
