@@ -33,10 +33,12 @@ const protocolNames = new Map([
   ['redlock', 'Redlock'],
 ])
 
-/** Names a base in a report. The user's own code is not known to be correct. */
-export function formatBaseName({ definition: { kind, isUserKind } }: NodeSpec): string {
-  if (isUserKind) return `the unchanged ${kind}`
-  return protocolNames.has(kind) ? `correct ${protocolNames.get(kind)}` : `a correct ${kind}`
+/** Names a node's base in a report. A variant may differ on purpose, unlike a planted bug. */
+export function formatBaseName(spec: NodeSpec): string {
+  const { kind, isUserKind } = findOriginal(spec.definition)
+  const name = isUserKind ? undefined : protocolNames.get(kind)
+  if (isUserKind || isVariant(spec)) return name ? `unchanged ${name}` : `the unchanged ${kind}`
+  return name ? `correct ${name}` : `a correct ${kind}`
 }
 
 export function isVariant({ definition }: NodeSpec): boolean {

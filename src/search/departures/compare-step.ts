@@ -152,7 +152,7 @@ class NodeComparer {
   private toComparison(changes: BaseChange[], extra: Effect[], missing: Effect[]): Comparison {
     return changes.length + extra.length + missing.length === 0
       ? same
-      : { type: 'departs', baseName: formatBaseName(this.base), changes, extra, missing }
+      : { type: 'departs', baseName: formatBaseName(this.spec), changes, extra, missing }
   }
 }
 

@@ -19,7 +19,8 @@ import {
 } from 'lightcone'
 import { describe, expect, it } from 'vitest'
 import { raft } from '../../../src/protocols/raft/raft.ts'
-import { findBase } from '../../../src/search/departures/base.ts'
+import { coordinator } from '../../../src/protocols/two-phase-commit/coordinator.ts'
+import { findBase, formatBaseName } from '../../../src/search/departures/base.ts'
 import { RunComparer } from '../../../src/search/departures/compare-step.ts'
 
 type Message = { type: 'add'; amount: number } | { type: 'total'; total: number }
@@ -288,6 +289,18 @@ describe('a step that cannot be compared says so', () => {
     expect(marks).toEqual([])
     expect(departures![0]).toContain('the handlers change data outside their state')
   })
+})
+
+it('a base is called correct only beside a planted bug, since a variant may differ on purpose', () => {
+  const bug = 'forgets-its-vote'
+  const variant = defineVariant(raft, {})
+  const specs = [raft({ bug }), variant(), variant({ bug }), defineVariant(coordinator, {})()]
+  expect(specs.map(formatBaseName)).toEqual([
+    'correct Raft',
+    'unchanged Raft',
+    'unchanged Raft',
+    'the unchanged coordinator',
+  ])
 })
 
 it('comparing every step leaves a run as it is', () => {

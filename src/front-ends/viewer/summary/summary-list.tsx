@@ -153,7 +153,7 @@ function Notation({ remarks }: { remarks: readonly string[] }) {
         Time goes from left to right, in order but not to scale. Of many nodes, those without a step
         have no lane. Faults, and what they hit, are red. A bar below a lane is a client's request,
         and ✗ marks those that the failure names. One without a result may or may not have happened.
-        ◆ marks a step in which the code differs from the correct code. Click the diagram, or use
+        ◆ marks a step in which the code differs from the unchanged code. Click the diagram, or use
         the arrow keys, to select a step. F goes to the next fault, ✗ or ◆, and Shift+F to the
         previous one.
       </p>
