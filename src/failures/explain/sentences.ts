@@ -81,7 +81,7 @@ export function listSymptoms(
   const idleSince = lastActive?.event.at ?? 0
   const clauses = [
     findMessage(violation),
-    stuckNodes.length > 0 && `it would hold if ${formatNodes(stuckNodes)} had a peer's state`,
+    stuckNodes.length > 0 && `the state of ${formatNodes(stuckNodes)} keeps it from holding`,
     describePendingOperations(findings.history),
     wait && `${stuckNode} still waits for ${formatWait(wait)}`,
     retry,

@@ -113,7 +113,7 @@ it.each(['c1', 'c2', 'c9'])(
     })
     const { message, steps, ending } = explain(world, planOf(world, 1), 'done').overview
     expect(message).toContain(
-      `it would hold if ${stuck} had a peer's state; a keeps sending refuse to ${stuck}`,
+      `the state of ${stuck} keeps it from holding; a keeps sending refuse to ${stuck}`,
     )
     expect(steps.slice(-3).map(({ node }) => node)).toEqual([stuck, 'a', stuck])
     expect(ending[0]).toContain(`${stuck} ends with {isDone: false}`)
@@ -183,7 +183,7 @@ it.each([
     holds: [eventually('served', client, (all) => all.every(({ hasLock }) => hasLock))],
   })
   const { message, steps } = explain(world, planOf(world, 1), 'served').overview
-  expect(message).toContain('it would hold if c1 ')
+  expect(message).toContain('the state of c1 keeps')
   expect(steps.some(({ at, text }) => at > ms(103) && text.includes('gets renew'))).toBe(true)
 })
 
