@@ -12,12 +12,11 @@ type Groups = Readonly<Record<string, string>>
 
 const commandGroups: Groups = {
   'Get started': 'demo new',
-  'Find bugs': 'run verify mutate check-history',
-  'Debug a failure': 'explain replay diff ui',
-  'Manage scenarios and saved failures': 'list corpus',
-  'Measure performance': 'sweep',
-  'Run on many machines': 'merge worker ledger',
+  'Find and debug failures': 'run explain replay verify',
   'Learn and teach': 'play learn grade',
+  'Inspect runs, scenarios and saved failures': 'ui diff list corpus',
+  'Check and measure more': 'mutate check-history sweep',
+  'Run on many machines': 'merge worker ledger',
 }
 
 /** For commands with many options. An option that is not listed appears under "Other options". */

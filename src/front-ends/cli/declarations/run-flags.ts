@@ -30,7 +30,7 @@ export const defaultStrategy = 'adversary'
 const queueExample = '--queue redis://queue:6379'
 
 const flagsByGroup: Readonly<Record<string, readonly Flag[]>> = {
-  'What to run': [
+  'Common options': [
     [
       '--seeds <count or A..B>',
       'number or range of seeds; if given, all run even after a failure',
@@ -49,8 +49,26 @@ const flagsByGroup: Readonly<Record<string, readonly Flag[]>> = {
       },
     ],
     [
+      '--for <time>',
+      'run new seeds for this long, such as 8h; --report then charts the campaign log',
+      {
+        excludes: {
+          '--seeds --seed --until-quiet':
+            'the ledger says with which seed to begin, and the time when to stop',
+        },
+      },
+    ],
+    ['--jobs <threads>', 'worker threads (default: one per core)'],
+    [
+      '--report <file>',
+      'write an HTML report of the first failing seed, or else of the first seed',
+    ],
+    ['--json', 'print one JSON object per line'],
+  ],
+  'What to run': [
+    [
       '--strategy <name>',
-      'adversary: seeds, systematic and guided runs; random: seeds only',
+      'adversary: seeds and searches; random: seeds only',
       { default: defaultStrategy },
     ],
     [
@@ -67,12 +85,10 @@ const flagsByGroup: Readonly<Record<string, readonly Flag[]>> = {
     ['--verbose', 'list every scenario, metric and coverage warning'],
     ['--reporter <name>', 'default, junit or github-actions (repeatable)', { isRepeatable: true }],
     ['--output-file <file>', 'write the JUnit report here instead of to standard output'],
-    ['--json', 'print one JSON object per line'],
     [
-      '--report <file>',
-      'write an HTML report of the first failing seed, or else of the first seed',
+      '--export <file>',
+      'write the run that --report shows to a .jsonl, .log, .json, .mmd, .edn or .svg file',
     ],
-    ['--export <file>', 'write that run to a .jsonl, .log, .json, .mmd, .edn or .svg file'],
     EXPORT_FORMAT_OPTION,
   ],
   'Saved failures': [
@@ -120,25 +136,12 @@ const flagsByGroup: Readonly<Record<string, readonly Flag[]>> = {
       { needs: queueExample },
     ],
     [
-      '--for <time>',
-      'run new seeds for this long, such as 8h; --report then charts the campaign log',
-      {
-        excludes: {
-          '--seeds --seed --until-quiet':
-            'the ledger says with which seed to begin, and the time when to stop',
-        },
-      },
-    ],
-    [
       '--ledger <file>',
       "with --for: the campaign log (default: the project's ledger.jsonl)",
       { needs: '--for 8h' },
     ],
   ],
-  'Other options': [
-    ['--jobs <threads>', 'worker threads (default: one per core)'],
-    [STALL_OPTION[0], STALL_OPTION[1], { default: STALL_OPTION[2] }],
-  ],
+  'Other options': [[STALL_OPTION[0], STALL_OPTION[1], { default: STALL_OPTION[2] }]],
 }
 
 const getName = (usage: string) => usage.split(' ')[0]!

@@ -41,6 +41,19 @@ it('every command is listed under a task', () => {
   expect(createCommands()[0]!.helpInformation()).not.toContain('Other commands')
 })
 
+it('the common commands, and the common flags of run, come first', () => {
+  const listNames = (path: string, pattern: RegExp, count: number) => {
+    const command = createCommands().find((each) => getCommandPath(each) === path)!
+    return command.helpInformation().match(pattern)!.slice(0, count).join(' ')
+  }
+  expect(listNames('', /(?<=^ {2})[a-z-]+(?= {2})/gm, 9)).toBe(
+    'demo new run explain replay verify play learn grade',
+  )
+  expect(listNames('run', /(?<=^ {2})--[a-z-]+/gm, 7)).toBe(
+    '--seeds --seed --param --for --jobs --report --json',
+  )
+})
+
 it('the reference in the manual is current (npm run docs:commands)', () => {
   const page = readFileSync(REFERENCE_PAGE, 'utf8')
   expect(page).toBe(updateReference(page))
