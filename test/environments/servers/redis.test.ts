@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import Redis from 'ioredis'
 import { ms, seconds, serviceFaults, wipe } from 'lightcone'
 import { redis } from 'lightcone/databases'
@@ -195,7 +196,21 @@ it('explains a script by its comment, its first key and the length of binary arg
     const script = '--[[\n  Adds a job.\n]]\nreturn 1'
     expect(await open().eval(script, 4, 'a', 'b', 'c', 'd', Buffer.of(0, 255), 'é')).toBe(2)
   }
-  await expect(run(body)).rejects.toThrow('EVAL "Adds a job." 4 a ... <hex 00ff> é → 1')
+  await expect(run(body)).rejects.toThrow(/EVAL [\da-f]{7} "Adds a job." 4 a ... <hex 00ff> é → 1/)
+})
+
+it('tells apart scripts that begin alike by their SHA-1, however they are called', async () => {
+  const scripts = ['set', 'append'].map((name) => `-- Seats\nredis.call('${name}', KEYS[1], 'x')`)
+  const hashes = scripts.map((script) => hash('sha1', script))
+  const { message } = await run(async (_, open) => {
+    const client = open()
+    for (const script of scripts) await client.eval(script, 1, 'seat')
+    await client.evalsha(hashes[1].toUpperCase(), 1, 'seat')
+    expect(await client.get('seat')).toBeNull()
+  }).catch((error) => error)
+  const [first, second] = hashes.map((each) => `${each.slice(0, 7)} "Seats" 1 seat`)
+  for (const text of [`EVAL ${first}`, `EVAL ${second}`, `EVALSHA ${second}`])
+    expect(message).toContain(text)
 })
 
 it('explains arguments that are empty, have spaces or end within a character', async () => {

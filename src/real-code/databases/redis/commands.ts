@@ -24,6 +24,7 @@ const expiryOption = /^[EP]X(AT)?$/i
 export const commandScript = 'return redis.pcall(unpack(ARGV))'
 
 const keysShownMax = 3
+const hashLengthShown = 7
 /** The positions of two fields in an entry of the reply to COMMAND. */
 const tipsIndex = 7
 const subcommandsIndex = 9
@@ -93,7 +94,7 @@ export class Commands {
     if (name === 'HELLO')
       return words.map((word, index) => (/^auth$/i.test(words[index - 1] ?? '') ? 'default' : word))
     const script = fullName === 'SCRIPT LOAD' ? words[2] : /^EVAL(_RO)?$/.test(name) && second
-    if (script) this.scripts.set(createHash('sha1').update(script, 'latin1').digest('hex'), script)
+    if (script) this.scripts.set(hashScript(script), script)
     if (fullName === 'SCRIPT FLUSH') this.forgetScripts()
     const body = name.startsWith('EVALSHA') ? this.scripts.get(second.toLowerCase()) : script
     if (name.startsWith('EVAL') && body && words.length > 2)
@@ -120,12 +121,17 @@ export class Commands {
     return [command, text, ...rest, this.host.now, database]
   }
 
-  /** Shows a script by its first comment or else its text, and with the first of many keys. */
+  /**
+   * Shows a script by its first comment or else its text, and with the first of many keys. Scripts
+   * often begin alike, so the start of the SHA-1 comes first.
+   */
   format(name: string, args: string[]): string {
     if (name.startsWith('EVAL') && args.length > 1) {
-      const script = this.scripts.get(args[0]!) ?? args[0]!
-      args[0] = `"${/^\s*--(?:\[\[)?\s*(.+)/.exec(script)?.[1] ?? script}"`
       if (Number(args[1]) > keysShownMax) args.splice(3, Number(args[1]) - 1, '...')
+      const hash = name.includes('SHA') ? args[0]!.toLowerCase() : hashScript(args[0]!)
+      const script = name.includes('SHA') ? this.scripts.get(hash) : args[0]
+      const label = script ? [`"${/^\s*--(?:\[\[)?\s*(.+)/.exec(script)?.[1] ?? script}"`] : []
+      args.splice(0, 1, hash.slice(0, hashLengthShown), ...label)
     }
     return formatBytes(encodeUtf8([name, ...args.map(formatArgument)].join(' ')), 600)
   }
@@ -153,6 +159,10 @@ export class Commands {
     if (name === 'XREADGROUP' && /\0claim\0\d+\0(.*\0)?streams\0/is.test(words.join('\0')))
       throw refuse('XREADGROUP with CLAIM', 'Use XAUTOCLAIM.')
   }
+}
+
+function hashScript(script: string): string {
+  return createHash('sha1').update(script, 'latin1').digest('hex')
 }
 
 function formatArgument(bytes: string): string {
