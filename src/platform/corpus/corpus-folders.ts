@@ -34,11 +34,6 @@ export function findScenarioAbove(savedPath: string, name: string): string | und
   return root && findScenarioFile(root, name)
 }
 
-export function isInWorkingPackage(path: string): boolean {
-  const findPackage = (folder: string) => listAncestors(folder).find(isPackage)
-  return findPackage(dirname(resolve(path))) === findPackage(process.cwd())
-}
-
 /** A folder and its ancestors, up to the outermost with a package.json within its repository. */
 function listAncestors(start: string): string[] {
   const ancestors: string[] = []

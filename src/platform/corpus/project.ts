@@ -14,10 +14,13 @@ const scenarioExtensions = ['.ts', '.mts', '.js', '.mjs']
 export function projectFolder(): string {
   const cwd = process.cwd()
   if ([SCENARIO_FOLDER, CORPUS_FOLDER].some((name) => isFolder(join(cwd, name)))) return cwd
-  for (let folder = cwd; ; folder = dirname(folder)) {
-    if (existsSync(join(folder, 'package.json'))) return folder
-    if (folder === dirname(folder)) return cwd
-  }
+  return findPackageRoot(cwd) ?? cwd
+}
+
+/** Returns the nearest folder with a package.json, from an absolute path upwards. */
+export function findPackageRoot(path: string): string | undefined {
+  if (existsSync(join(path, 'package.json'))) return path
+  return path === dirname(path) ? undefined : findPackageRoot(dirname(path))
 }
 
 /** Returns the folder in which scenario names are resolved. */

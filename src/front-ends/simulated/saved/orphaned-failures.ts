@@ -10,19 +10,19 @@ import type { FailureRecord } from '../../../failures/replay/failure-record.ts'
 import { readCorpus, type SavedFailure } from '../../../platform/corpus/corpus.ts'
 import { findCurrentTest, formatCallTitle } from '../../../platform/corpus/current-test.ts'
 import { defaultCorpusName, parseTestFileName } from '../../../platform/corpus/inline-failure.ts'
-import { formatPath, getNameWithin, projectFolder } from '../../../platform/corpus/project.ts'
+import {
+  findPackageRoot,
+  formatPath,
+  getNameWithin,
+  projectFolder,
+} from '../../../platform/corpus/project.ts'
 import type { FailureToReplay } from '../../../platform/corpus/replay-notes.ts'
 import { quoteShellArgument, toOperand } from '../../../platform/shell-command.ts'
 import { getOrCreate } from '../../../simulator/data/collections.ts'
 import type { Diagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import { editDistance } from '../../../simulator/kernel/nearest.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
-import {
-  findPackage,
-  listFiles,
-  listSubfolders,
-  ProjectFiles,
-} from '../../testing/project-files.ts'
+import { listFiles, listSubfolders, ProjectFiles } from '../../testing/project-files.ts'
 import { formatFolderName } from '../../testing/test-call.ts'
 import type { DeclaredTest } from '../jest/jest-state.ts'
 import type { FailureFiles } from './failure-files.ts'
@@ -122,8 +122,8 @@ function listUnusedFolders(
   const ownFolders = new Set(
     file.calls.map(({ workingDirectory, folder }) => folder && resolve(workingDirectory, folder)),
   )
-  const ownPackage = findPackage(file.path)
-  const isInOwnPackage = (path: string) => findPackage(path) === ownPackage
+  const ownPackage = findPackageRoot(file.path)
+  const isInOwnPackage = (path: string) => findPackageRoot(path) === ownPackage
 
   /** Which test file a folder belongs to. One that is unknown counts as another. */
   const classify = (corpus: string, fileName: string, title: string): 'own' | 'gone' | 'other' => {

@@ -3,8 +3,9 @@ import { join, resolve } from 'node:path'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import { didYouMean } from '../../../simulator/kernel/nearest.ts'
 import type { Parameters } from '../../../simulator/simulation/scenario/scenario.ts'
-import { findScenarioAbove, isInWorkingPackage } from '../../corpus/corpus-folders.ts'
+import { findScenarioAbove } from '../../corpus/corpus-folders.ts'
 import {
+  findPackageRoot,
   findScriptFile,
   findScriptFiles,
   formatPath,
@@ -116,7 +117,8 @@ export function findUserFile(name: string): string | undefined {
 
 /** Returns the argument that selects the scenario which a saved failure names, from any folder. */
 export function resolveSavedName(savedPath: string, name: string): string {
-  if (isInWorkingPackage(savedPath) && findUserFile(name) !== undefined) return name
+  const isInWorkingPackage = findPackageRoot(resolve(savedPath)) === findPackageRoot(process.cwd())
+  if (isInWorkingPackage && findUserFile(name) !== undefined) return name
   return findScenarioAbove(savedPath, name) ?? name
 }
 
