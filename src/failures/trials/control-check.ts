@@ -100,6 +100,8 @@ export class ControlCheck {
       return false
     const isShorter = isCutShort && at < current.at && !this.isPrefixClosed
     if (!isShorter && this.hasSameWorkload(plan, current.plan)) return true
+    // Such a scenario presupposes no operations, so a failure without any is a bug too.
+    if (this.scenario.listShortcuts !== undefined) return true
     const isCheckedAtEnd = at === (plan.until ?? this.scenario.until)
     return !(isCheckedAtEnd || this.silence.failsBySilence()) || !this.failsWithoutClients(plan)
   }

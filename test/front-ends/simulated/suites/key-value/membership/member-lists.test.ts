@@ -3,7 +3,7 @@ import { program } from 'lightcone/host'
 import { describe, expect, it } from 'vitest'
 import { describePass } from '../../../../../../src/front-ends/simulated/suites/key-value/pass-report.ts'
 import { findCurrentNode } from '../../../../../../src/real-code/inline/node/incarnation.ts'
-import { check, fail, only } from '../stores.ts'
+import { check, createQuorumStore, fail, only } from '../stores.ts'
 import { createLoggedStore, refuse, selectRun } from './stores.ts'
 
 const names = ['n3', 'n1', 'n2']
@@ -55,6 +55,14 @@ describe('the members that a server reports', () => {
       tolerates: { ...run.tolerates, hangingRequests: false },
       fails: /n2 never answers a request for the members/,
     }))
+
+  it('need no fault in the report, if they are never answered', { tags: 'slow' }, async () => {
+    const options = { ...only('contention'), tolerates: { hangingRequests: false } }
+    const adapter = { ...createQuorumStore(), members: never }
+    const { message } = await fail(adapter, { ...options, budget: undefined })
+    expect(message).toContain('never answers a request for the members')
+    expect(message).not.toMatch(/^(!|The faults)/m)
+  })
 
   it.each([
     ['is refused', () => false],
