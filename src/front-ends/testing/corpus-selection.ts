@@ -116,5 +116,8 @@ export function selectSavedFailures(
       if (isInOwnFolder || (isSelected && path !== undefined)) unreadable.push(entry)
     }
   }
+  if (call && corpus === undefined)
+    for (const entry of call.readLeftBehind())
+      saved.push({ ...entry, isCertain: false, isOrphaned: true, declared })
   return { saved, unreadable }
 }

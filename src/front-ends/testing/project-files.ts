@@ -1,5 +1,5 @@
-import { type Dirent, existsSync, readdirSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { type Dirent, readdirSync } from 'node:fs'
+import { join } from 'node:path'
 import { defaultCorpusName } from '../../platform/corpus/inline-failure.ts'
 
 /** Bounds the cost for each test file in a large project. */
@@ -42,12 +42,6 @@ export function listSubfolders(folder: string): string[] {
 
 export function listFiles(folder: string): string[] {
   return listEntries(folder).flatMap((entry) => (entry.isFile() ? join(folder, entry.name) : []))
-}
-
-/** Returns the nearest folder above a path that has a package.json, or else the root. */
-export function findPackage(path: string): string {
-  const folder = dirname(path)
-  return folder === path || existsSync(join(folder, 'package.json')) ? folder : findPackage(folder)
 }
 
 /** A folder may be unreadable, or another test may just have removed it. */

@@ -3,12 +3,17 @@
 
 import { resolve } from 'node:path'
 import type { FailureRecord } from '../../failures/replay/failure-record.ts'
-import { corpusSubfolder } from '../../platform/corpus/corpus.ts'
+import { corpusSubfolder, readCorpus, type SavedFailure } from '../../platform/corpus/corpus.ts'
 import { describeRunningTest, numberCall } from '../../platform/corpus/current-test.ts'
 import { createFailureSource } from '../../platform/corpus/host.ts'
 import { listOwnerNames, type ReplayRequest } from '../../platform/corpus/inline-failure.ts'
 import type { NamedFailure } from '../../platform/corpus/named-replay.ts'
-import { defaultCorpusFolder, isFile, projectFolder } from '../../platform/corpus/project.ts'
+import {
+  defaultCorpusFolder,
+  formatPath,
+  isFile,
+  projectFolder,
+} from '../../platform/corpus/project.ts'
 import type { SearchOptions } from '../../platform/corpus/token.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Property } from '../../simulator/properties/property.ts'
@@ -18,6 +23,7 @@ import { contradictsFixedParameters } from '../../simulator/simulation/scenario/
 import { declaresProperty, withOnlyProperty } from './property-under-test.ts'
 import { locateScenario, type ScenarioLocation } from './scenario-file.ts'
 import { type CallSource, TestCall } from './test-call.ts'
+import { ignoreFileErrors, listUnusedFolders } from './unused-folders.ts'
 
 interface CallOptions {
   readonly file?: string
@@ -77,6 +83,19 @@ export class ScenarioCall extends TestCall {
     this.search = this.takeSearch()
     this.request = this.takeFailure(this.scenario, ownFolder)
     this.location = { ...location, call: this }
+  }
+
+  /** Reads the failures that this call may have saved before its test file moved to another folder. */
+  readLeftBehind(): SavedFailure[] {
+    if (this.fileName !== null) return []
+    const { name, test, ownCorpus: corpus } = this
+    const call = { name, test, title: this.scenario.title, workingDirectory: '.', corpus }
+    return ignoreFileErrors(() =>
+      listUnusedFolders({ path: this.testFile, calls: [{ ...call, folder: null }] })
+        .filter(({ folder }) => resolve(folder, '../..') !== resolve(corpus))
+        .flatMap(({ folder }) => readCorpus(formatPath(folder)).saved)
+        .filter(({ failure }) => this.mayInherit(failure)),
+    )
   }
 
   /** Whether this call may have saved the failure of another, before something was renamed. */

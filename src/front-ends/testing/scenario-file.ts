@@ -35,6 +35,7 @@ export interface ScenarioLocation extends ScenarioHints {
     readonly ownCorpus: string
     readonly test: { readonly name: string | undefined }
     readonly request: NamedFailure | null
+    readLeftBehind(): NamedFailure[]
     mayInherit(failure: FailureRecord): boolean
   }
 }

@@ -4,26 +4,22 @@
 // A call of `simulated` may choose its own title, which is known only once it has run. A folder is
 // therefore reported only if no test that was skipped or cut short can own it.
 
-import { existsSync, readFileSync } from 'node:fs'
-import { basename, dirname, extname, join, resolve } from 'node:path'
+import { basename, dirname, resolve } from 'node:path'
 import type { FailureRecord } from '../../../failures/replay/failure-record.ts'
 import { readCorpus, type SavedFailure } from '../../../platform/corpus/corpus.ts'
 import { findCurrentTest, formatCallTitle } from '../../../platform/corpus/current-test.ts'
-import { defaultCorpusName, parseTestFileName } from '../../../platform/corpus/inline-failure.ts'
-import {
-  findPackageRoot,
-  formatPath,
-  getNameWithin,
-  projectFolder,
-} from '../../../platform/corpus/project.ts'
+import { formatPath } from '../../../platform/corpus/project.ts'
 import type { FailureToReplay } from '../../../platform/corpus/replay-notes.ts'
 import { quoteShellArgument, toOperand } from '../../../platform/shell-command.ts'
-import { getOrCreate } from '../../../simulator/data/collections.ts'
 import type { Diagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import { editDistance } from '../../../simulator/kernel/nearest.ts'
 import { pluralize } from '../../../simulator/kernel/number-format.ts'
-import { listFiles, listSubfolders, ProjectFiles } from '../../testing/project-files.ts'
 import { formatFolderName } from '../../testing/test-call.ts'
+import {
+  ignoreFileErrors,
+  listStringLiterals,
+  listUnusedFolders,
+} from '../../testing/unused-folders.ts'
 import type { DeclaredTest } from '../jest/jest-state.ts'
 import type { FailureFiles } from './failure-files.ts'
 
@@ -39,19 +35,9 @@ export interface FinishedFile {
   readonly tests: readonly DeclaredTest[] | null
 }
 
-interface UnusedFolder {
-  readonly folder: string
-  /** Whether its test file has been renamed, moved or deleted. Otherwise that is the given file. */
-  readonly isFileGone: boolean
-}
-
-/** By the run of a test file. */
-const projects = new WeakMap<object, ProjectFiles>()
-
 export function findOrphanedFailures(file: FinishedFile): Diagnostic[] {
-  const listProject = () => new ProjectFiles(projectFolder())
   return ignoreFileErrors(() =>
-    listUnusedFolders(file, listProject).flatMap(({ folder, isFileGone }) => {
+    listUnusedFolders(file).flatMap(({ folder, isFileGone }) => {
       const saved = readInlineFailures(folder)
       const isOrphaned =
         saved.length > 0 && (isFileGone || !mayHaveOwner(file, basename(folder), saved))
@@ -64,8 +50,6 @@ export function findOrphanedFailures(file: FinishedFile): Diagnostic[] {
 export function listOrphansForTest(call: FailureFiles): FailureToReplay[] {
   const { testFile: path } = call
   const current = findCurrentTest()
-  const listProject = () =>
-    getOrCreate(projects, current?.fileRun ?? process, () => new ProjectFiles(projectFolder()))
   const findRole = (folder: string, failure: FailureRecord): FailureToReplay['role'] | null => {
     const { test, testTitle: title } = failure
     if (current !== undefined && title !== undefined) {
@@ -85,7 +69,7 @@ export function listOrphansForTest(call: FailureFiles): FailureToReplay[] {
       : 'orphaned'
   }
   return ignoreFileErrors(() =>
-    listUnusedFolders({ path, calls: [call] }, listProject).flatMap(({ folder, isFileGone }) =>
+    listUnusedFolders({ path, calls: [call] }).flatMap(({ folder, isFileGone }) =>
       readInlineFailures(folder).flatMap((saved) => {
         const role = isFileGone ? 'orphaned' : findRole(folder, saved.failure)
         return role === null ? [] : { ...saved, role }
@@ -97,75 +81,6 @@ export function listOrphansForTest(call: FailureFiles): FailureToReplay[] {
 /** The tests of scenarios find their own failures. */
 function readInlineFailures(folder: string): SavedFailure[] {
   return readCorpus(formatPath(folder)).saved.filter(({ failure }) => !failure.testCall)
-}
-
-function ignoreFileErrors<Item>(list: () => Item[]): Item[] {
-  try {
-    return list()
-  } catch (error) {
-    // An unreadable file or a deleted working directory must not fail tests that have passed.
-    if ((error as NodeJS.ErrnoException).syscall === undefined) throw error
-    return []
-  }
-}
-
-function listUnusedFolders(
-  file: Omit<FinishedFile, 'tests'>,
-  listProject: () => ProjectFiles,
-): UnusedFolder[] {
-  const usedCorpora = file.calls.flatMap(({ workingDirectory, corpus }) =>
-    corpus === null ? [] : resolve(workingDirectory, corpus),
-  )
-  if (usedCorpora.length === 0) return []
-  const project = listProject()
-  const ownDefault = join(dirname(file.path), defaultCorpusName)
-  const ownFolders = new Set(
-    file.calls.map(({ workingDirectory, folder }) => folder && resolve(workingDirectory, folder)),
-  )
-  const ownPackage = findPackageRoot(file.path)
-  const isInOwnPackage = (path: string) => findPackageRoot(path) === ownPackage
-
-  /** Which test file a folder belongs to. One that is unknown counts as another. */
-  const classify = (corpus: string, fileName: string, title: string): 'own' | 'gone' | 'other' => {
-    const listNamesakes = () => project.find(fileName).filter((path) => path !== file.path)
-    // Tests in any folder may share a corpus that the option `corpus` names.
-    if (corpus !== ownDefault && usedCorpora.includes(corpus)) {
-      const isKnown = project.isComplete && getNameWithin(projectFolder(), corpus) !== null
-      if (!isKnown || listNamesakes().length > 0) return 'other'
-      return fileName === basename(file.path) ? 'own' : 'gone'
-    }
-    const neighbour = join(dirname(corpus), fileName)
-    if (existsSync(neighbour)) return neighbour === file.path ? 'own' : 'other'
-    if (!isInOwnPackage(corpus)) return 'other'
-    const call = file.calls.find(({ name }) => basename(name) === title)
-    if (call)
-      return corpus !== ownDefault && hasTestBeside(corpus, fileName, call) ? 'other' : 'gone'
-    const isRelated = corpus === ownDefault || fileName === basename(file.path)
-    return isRelated && !listNamesakes().some(isInOwnPackage) ? 'gone' : 'other'
-  }
-
-  const unused: UnusedFolder[] = []
-  for (const corpus of new Set([
-    ownDefault,
-    ...usedCorpora,
-    ...project.find(defaultCorpusName, 'folder'),
-  ]))
-    for (const fileName of listSubfolders(corpus))
-      for (const title of listSubfolders(join(corpus, fileName))) {
-        const folder = join(corpus, fileName, title)
-        if (ownFolders.has(folder) || parseTestFileName(`${fileName}/${title}`) === null) continue
-        const owner = classify(corpus, fileName, title)
-        if (owner !== 'other') unused.push({ folder, isFileGone: owner === 'gone' })
-      }
-  return unused
-}
-
-/** Whether the file was rather renamed within its folder than moved to that of `call`. */
-function hasTestBeside(corpus: string, fileName: string, { test, title }: FailureFiles): boolean {
-  return listFiles(dirname(corpus)).some(
-    (path) =>
-      extname(path) === extname(fileName) && listStringLiterals(path).includes(test.name ?? title),
-  )
 }
 
 /** For a folder that none of the file's calls has used. */
@@ -194,11 +109,6 @@ function listFolderNames(title: string): string[] {
   return Array.from({ length: callsPerTestMax }, (_, index) =>
     formatFolderName(formatCallTitle(title, index + 1)),
   )
-}
-
-function listStringLiterals(path: string): string[] {
-  const literals = readFileSync(path, 'utf8').matchAll(/(['"`])((?:\\.|(?!\1)[^\\\n])*)\1/g)
-  return Array.from(literals, ([, , text]) => text!.replaceAll('\\', ''))
 }
 
 function describeOrphans(
