@@ -20,5 +20,6 @@ console.warn = (warning) => {
 const options = { ...kept, file: `${model}.js`, ...(!action && { budget: 1 }) }
 const { pass, message } = matchers.toUphold.call({ isNot: false, utils }, scenario, options)
 if (action === 'report') result = message()
-else if (!pass) result = message().includes('saved before') ? 'fails' : 'undecided'
+else if (!pass)
+  result = /saved before|given token fails|still fails/.test(message()) ? 'fails' : 'undecided'
 console.log(result)

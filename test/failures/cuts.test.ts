@@ -23,7 +23,7 @@ it('toUphold cuts time out of a run', { tags: 'slow' }, () => {
 
 it('check cuts time out of a run', { tags: 'slow' }, () => {
   const report = new RegExp(`${earlyHeadline.source}.*shrunk from \\d{3,} messages`, 's')
-  expect(() => check(createTicks({}, 4), { seed: 1, corpus: false })).toThrow(report)
+  expect(() => check(createTicks({}, 4), { seed: 1, corpus: false, full: true })).toThrow(report)
 })
 
 it('the playground cuts time out of a run', { tags: 'slow' }, () => {

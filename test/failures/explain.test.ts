@@ -14,9 +14,7 @@ import {
 
 async function expectReport(name: string, report: string) {
   // The source of a condition depends on how its module was compiled.
-  const stable = report
-    .replace(/\d+ plans? tried/, 'N plans tried')
-    .replace(/(condition#\d+: when) .*/g, '$1 …')
+  const stable = report.replace(/(condition#\d+: when) .*/g, '$1 …')
   await expect(`${stable}\n`).toMatchFileSnapshot(`explain/explanation-text/${name}.txt`)
 }
 
@@ -33,6 +31,6 @@ describe('the report is unchanged', { tags: 'slow' }, () => {
   it.each(Object.entries(inlineFailures))('for real code: %s', async (name, { body, ...more }) => {
     const options = { network: { latency: constant(ms(1)) }, ...more }
     const { message } = await catchFailure(runOnce(body, options))
-    await expectReport(`inline-${name}`, message.slice(0, message.indexOf('\n\nTo show')))
+    await expectReport(`inline-${name}`, message.slice(0, message.indexOf('\n\nFound ')))
   })
 })

@@ -372,7 +372,7 @@ describe('the further files of 591f374d0', { tags: 'slow' }, () => {
     rmSync(resolve(project.folder, `further-corpus/bytes/${other}.json`))
     const source = readReleased('plans.test.ts.txt')
     expect(runInlineTests(project, 'plans.test.ts', source, '-t', title)).toContain(
-      `saved before, as further-corpus/bytes/${own}.json`,
+      `The saved failure further-corpus/bytes/${own}.json`,
     )
   })
 

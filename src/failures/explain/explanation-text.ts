@@ -1,12 +1,13 @@
 import { formatRunName } from '../../search/runs/run-name.ts'
-import { groupBy, sortBy } from '../../simulator/data/collections.ts'
+import { groupBy } from '../../simulator/data/collections.ts'
 import { escapeForTerminal, joinPhrases } from '../../simulator/data/format.ts'
+import { pluralize } from '../../simulator/kernel/number-format.ts'
 import * as is from '../../simulator/options/checks.ts'
 import { addHiddenValuesNote } from '../../simulator/trace/credentials.ts'
 import type { PlanSize } from '../plans/plan-size.ts'
 import type { ScriptLine } from '../plans/script.ts'
 import type { CommandList } from './command-lists.ts'
-import { alignRight, formatRoundedTime, truncateLine, wrapAfter } from './event-text.ts'
+import { alignRight, formatRoundedTime, wrapAfter } from './event-text.ts'
 import type { Explanation } from './explain.ts'
 import { formatSummary } from './summary/summary-text.ts'
 import type { Brief, BriefStep } from './timeline/brief.ts'
@@ -22,9 +23,9 @@ export interface ExplanationTextOptions {
 const evidenceLinesMax = 14
 
 /**
- * Formats an explanation as text: its account of the failure (`overview`), and the minimized plan
- * (`script`). `full` adds the commands of databases, the timeline, the final states, the causal
- * trace and its diagram.
+ * Formats an explanation as text: its account of the failure (`overview`), and the inputs that the
+ * account does not name. `full` adds the commands of databases, the timeline, the final states, the
+ * minimized plan (`script`), the causal trace and its diagram.
  */
 export function explanationText(
   explanation: Explanation,
@@ -36,7 +37,7 @@ export function explanationText(
 
 /** Returns the paragraphs of `explanationText`, of which the first is the account of the failure. */
 export function listSections(explanation: Explanation, full: boolean): string[] {
-  const { violation, overview, evidence, notes, statesRead, scriptLines, necessary } = explanation
+  const { violation, overview, evidence, notes, statesRead } = explanation
   // The evidence ends with the operations in conflict, with which the account opens.
   const remaining = evidence.slice(0, evidence.length - (overview.conflict?.length ?? 0))
   const sections = [
@@ -46,24 +47,25 @@ export function listSections(explanation: Explanation, full: boolean): string[] 
       full ? evidence : takeFirstLines(remaining, evidenceLinesMax),
     ),
     (full || !overview.hasPropertyReads) && statesRead?.includes('\n') ? statesRead : '',
-    ...(full ? listDetails(explanation) : []),
-    formatSection(
-      `Counterexample (${describeShrinking(explanation)}):`,
-      full ? scriptLines.map((line) => markLine(line, necessary)) : abbreviateScript(explanation),
-    ),
+    ...(full ? listDetails(explanation) : [formatNeededInputs(explanation)]),
     notes.join('\n'),
     ...(full ? listCausalTrace(explanation) : []),
   ]
   return sections.filter((section) => section !== '').map(escapeForTerminal)
 }
 
-function listDetails({ commands = [], brief, finalStates, violation }: Explanation): string[] {
+function listDetails(explanation: Explanation): string[] {
+  const { commands = [], brief, finalStates, violation, scriptLines, necessary } = explanation
   return [
     ...commands.filter(({ lines }) => lines.length > 0).map(formatCommands),
     formatTimeline(brief),
     formatSection(
       `State at ${formatRoundedTime(violation.at)}:`,
       finalStates.flatMap((state) => wrapAfter('', state)),
+    ),
+    formatSection(
+      `Counterexample (${describeShrinking(explanation)}):`,
+      scriptLines.map(({ name = '', text }) => `${necessary.includes(name) ? '!' : ' '} ${text}`),
     ),
   ]
 }
@@ -144,34 +146,35 @@ function takeFirstLines(lines: readonly string[], linesMax: number): readonly st
     : [...lines.slice(0, linesMax - 1), `… ${lines.length - linesMax + 1} lines more`]
 }
 
-const linesPerKindMax = 4
+/** So many operations or faults are listed even if none was shown to be necessary. */
+const unprovenEntriesMax = 4
 
-function markLine({ name = '', text }: ScriptLine, necessary: readonly string[]): string {
-  return `${necessary.includes(name) ? '!' : ' '} ${text}`
+/** Lists the generated operations, and the faults and delays unless the account opens with all. */
+function formatNeededInputs({ scriptLines, necessary, overview, summary }: Explanation): string {
+  const opening = overview.introduction?.find((sentence) => sentence === summary[2])
+  const namesFaults = opening !== undefined && !opening.includes('; and more')
+  const referenced: readonly string[] = opening?.match(/\w+#\d+/g) ?? []
+  const isNecessary = ({ name }: ScriptLine) => necessary.includes(name!)
+  const lines = [...groupBy(scriptLines, ({ kind }) => kind)].flatMap(([kind, entries]) => {
+    if (kind === undefined) return entries
+    if (kind !== 'operation' && namesFaults)
+      return entries.filter(({ name }) => referenced.includes(name!))
+    // Most pins and timers of a shortened run only order its steps.
+    if (kind === 'pin' || kind === 'timer') return entries.filter(isNecessary)
+    const shown = entries.filter((line, index) => index < unprovenEntriesMax || isNecessary(line))
+    const rest = entries.length - shown.length
+    return rest === 0 ? shown : [...shown, { kind, text: `… ${pluralize(rest, kind)} more` }]
+  })
+  return formatInputs(lines)
 }
 
-/** Of many entries of a kind, keeps the necessary ones, and then those that the timeline names last. */
-function abbreviateScript({ scriptLines, necessary, brief: { parts } }: Explanation): string[] {
-  const isNecessary = ({ name }: ScriptLine) => necessary.includes(name!)
-  // In a shortened run, `necessary` lists the faults before the entries that only set the timing.
-  const ascending = [...parts, ...necessary.toReversed()]
-  const rank = ({ name }: ScriptLine) => -ascending.lastIndexOf(name!)
-  // The end of a fault's line says when it happens, and an operation may hold a list of steps.
-  const format = (line: ScriptLine) =>
-    line.kind === 'fault' || line.kind === 'operation'
-      ? wrapAfter('', markLine(line, necessary), 4)
-      : truncateLine(markLine(line, necessary))
-  return [...groupBy(scriptLines, ({ kind }) => kind)].flatMap(([kind, lines]) => {
-    if (kind === undefined) return lines.flatMap(({ text }) => wrapAfter('  ', text))
-    if (lines.length <= linesPerKindMax) return lines.flatMap(format)
-    // Most pins and timers of a shortened run only order its steps.
-    const candidates = kind === 'pin' || kind === 'timer' ? lines.filter(isNecessary) : lines
-    const shown = sortBy(candidates, rank).slice(0, linesPerKindMax - 1)
-    return [
-      ...lines.filter((line) => shown.includes(line)).flatMap(format),
-      `  … ${lines.length - shown.length} ${kind}s${shown.length > 0 ? ' more' : ''}`,
-    ]
-  })
+/** Formats the lines of a script, without those on its nodes, network and length. */
+export function formatInputs(lines: readonly ScriptLine[]): string {
+  const inputs = lines.filter(({ kind, text }) => kind || /^parameters | begins with /.test(text))
+  return formatSection(
+    'Inputs of this run:',
+    inputs.flatMap(({ text }) => wrapAfter('', text, 4)),
+  )
 }
 
 /** Formats a plan's size, such as `9 faults and 12 messages`. */

@@ -7,6 +7,7 @@ import { describeNameAsSeed, type NamedFailure } from '../../platform/corpus/nam
 import { type Region, withRegion } from '../../platform/corpus/region/region.ts'
 import { CredentialFilter } from '../../platform/credentials/credential-filter.ts'
 import { runForDebugger } from '../../platform/runner/debugger/muting.ts'
+import { describeOrigin, type FailureOrigin } from '../../platform/runner/reports/ending-text.ts'
 import {
   type CheckedLists,
   getCheckedLists,
@@ -31,7 +32,7 @@ import {
 } from '../../search/campaign/stages.ts'
 import { hasAimableFaults } from '../../search/fault-model/fault-templates.ts'
 import { kindsBeforeSeeds, type SearchKind, searchStages } from '../../search/runs/run-kinds.ts'
-import { formatRunName, formatRunSubject, namesSearch } from '../../search/runs/run-name.ts'
+import { formatRunName, namesSearch } from '../../search/runs/run-name.ts'
 import type { RunSequence } from '../../search/runs/run-sequence.ts'
 import {
   type CallCoverage,
@@ -178,7 +179,7 @@ export class InlineCampaign {
       if (preflight?.verdict === 'violated' && !isSingleRun)
         this.failures.requirePass(
           this.execute({ plan: preflight.plan, record: true }),
-          describeSeed(preflight),
+          describeOrigin(preflight.plan.seed),
         )
       if (isSingleRun)
         withRegion(this.givenRegion, () =>
@@ -235,7 +236,7 @@ export class InlineCampaign {
     const { closingSeed } = this.inline
     if (closingSeed !== undefined && !this.hasSkippedCleanup) {
       const run = this.execute({ plan: planOf(scenario, closingSeed), record: true })
-      this.check(run, describeSeed(run))
+      this.check(run, describeOrigin(run.plan.seed))
     }
     if (campaign.tally.failed > 0) return
     campaign.noteOmissions(schedule)
@@ -292,12 +293,12 @@ export class InlineCampaign {
   private runAndCheck(runOptions: RunOptions): Run {
     const run = this.unmask(this.executeObserved(runOptions, this.runs.length === 0))
     const isOfSeed = this.givenPlan === undefined || this.options.seed !== undefined
-    const origin = isOfSeed ? describeSeed(run) : 'The given plan fails.'
+    const origin = isOfSeed ? describeOrigin(run.plan.seed) : { text: 'The given plan fails.' }
     const replacesSearch = this.givenPlan === undefined && namesSearch(run.plan.seed)
     this.check(
       run,
       replacesSearch
-        ? `'${run.plan.seed}' does not fail, but the ordinary seed of that name does.`
+        ? { text: `'${run.plan.seed}' does not fail, but the ordinary seed of that name does.` }
         : origin,
     )
     if (replacesSearch)
@@ -321,7 +322,13 @@ export class InlineCampaign {
       return run
     }
     const precedesSeeds = kindsBeforeSeeds.includes(kind)
-    this.check(run, precedesSeeds ? describeSystematicFailure(run.plan) : describeSeed(run))
+    this.check(
+      run,
+      describeOrigin(
+        run.plan.seed,
+        precedesSeeds ? describeSystematicFailure(run.plan) : undefined,
+      ),
+    )
     if (kind === 'systematic') this.failures.addTrial(run)
     return run
   }
@@ -349,7 +356,7 @@ export class InlineCampaign {
     return run
   }
 
-  private check(run: Run, origin: string): void {
+  private check(run: Run, origin: FailureOrigin): void {
     const isFirst = this.firstRun === undefined
     // State that an earlier run left in a module can make every later run fail in the same way.
     if (!isFirst && this.failures.isNew(run)) this.requireSameFirstRun()
@@ -461,11 +468,11 @@ export class InlineCampaign {
     const failing = campaign.failures[0]?.runs[0]
     if (failing === undefined) return
     this.requireSameFirstRun()
-    const origin = `None of ${formatSeedCount(campaign.batch.seeds)} fails, but ${formatRunName(failing.plan.seed)} does.`
+    const details = `None of ${formatSeedCount(campaign.batch.seeds)} fails, but ${formatRunName(failing.plan.seed)} does.`
     const repeated = this.execute({ plan: failing.plan })
     // The summaries of values enter a deep hash only, so compare the outcomes alone.
     requireSameRun({ ...failing, hash: repeated.hash }, repeated)
-    this.failures.requirePass(repeated, origin)
+    this.failures.requirePass(repeated, describeOrigin(failing.plan.seed, details))
   }
 
   /** Fails a test whose properties are unmet across all seeds, or whose runs checked nothing. */
@@ -482,8 +489,4 @@ export class InlineCampaign {
     const message = `in this shard: ${fatal.join(' ')}`
     this.diagnostics.found.add({ code: 'not-exercised', subject: 'shard', message })
   }
-}
-
-function describeSeed({ plan: { seed } }: Run): string {
-  return `${formatRunSubject(seed)} fails.`
 }

@@ -18,9 +18,9 @@ import * as is from '../../simulator/options/checks.ts'
 import { refuseExtraArgument } from '../../simulator/options/extra-arguments.ts'
 import { isScenario, type Parameters } from '../../simulator/simulation/scenario/scenario.ts'
 import { watchForStalls } from '../testing/stall-notice.ts'
+import { muteIfReplaying } from '../testing/step-debugging.ts'
 import { AssertionCoverage } from './checks/assertion-coverage.ts'
 import { requireAwaited } from './checks/unawaited-call.ts'
-import { muteIfReplaying } from './debugged-test.ts'
 import { enterOuterProperty } from './generated/outer-property.ts'
 import { InlineCampaign, type SimulatedResult } from './inline-campaign.ts'
 import { type InlineParts, InlineScenario, type SuiteHooks } from './inline-scenario.ts'
@@ -114,7 +114,7 @@ export function simulateVariants(
       faults: typeof faults === 'function' ? faults(parameters) : faults,
       ...vary?.(parameters),
     })
-    const restoreBreakpoints = muteIfReplaying(options)
+    const restoreBreakpoints = muteIfReplaying(options.replay)
     // The body of a conformance suite is not the user's, and muted runs would seem to reach nothing.
     const coverage = new AssertionCoverage(
       vary || isMuted ? () => {} : body,

@@ -5,14 +5,14 @@ import { createRunCache } from '../../failures/shrink/run-cache.ts'
 import { restrictToProperty } from '../../failures/trials/trial-runner.ts'
 import type { SearchOptions } from '../../platform/corpus/token.ts'
 import { locateSteps } from '../../platform/runner/debugger/step-methods.ts'
-import { formatExplanationHints } from '../../platform/runner/reports/budgeted-explanation.ts'
+import { describeOrigin, type FailureOrigin } from '../../platform/runner/reports/ending-text.ts'
+import { describeEndlessSilence } from '../../search/systematic/call-coverage.ts'
 import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
-import { addHiddenValuesNote } from '../../simulator/trace/credentials.ts'
 import type { ReportOptions } from './failure-options.ts'
 import { FailurePublisher } from './failure-publisher.ts'
 import { type Palette, plainPalette } from './palette.ts'
-import { formatEnding } from './report-ending.ts'
+import { formatReport } from './report-ending.ts'
 import type { ScenarioCall } from './scenario-call.ts'
 import { readRequestedStep } from './step-debugging.ts'
 
@@ -24,8 +24,10 @@ export interface FailingPlan {
   readonly scenario: Scenario
   readonly plan: Plan
   readonly property: string
-  /** A sentence that describes how the failure was found, such as how many seeds fail. */
-  readonly found?: string
+  /** By default, its seed has found it. */
+  readonly found?: FailureOrigin
+  /** Paragraphs that come before the ending. */
+  readonly notes?: readonly string[]
   /** The options that find it again, unless the test's own do. */
   readonly search?: SearchOptions
   /** Further failures, or none to search for some. The one that shrinks best is reported. */
@@ -41,10 +43,7 @@ export interface FailingPlan {
 export interface ExplainedFailure {
   /** The smallest plan found, to be saved or sent. */
   readonly record: FailureRecord
-  /**
-   * Publishes the report: the violation, how often it occurs, the minimal counterexample, the
-   * relevant events, and how to replay it.
-   */
+  /** Publishes the report: the violation, the steps that lead to it, and the ending. */
   readonly text: (palette?: Palette) => string
 }
 
@@ -63,7 +62,8 @@ export function explainFailure(
   options: ReportOptions = {},
   publisher = announcePlan(failing),
 ): ExplainedFailure {
-  const { scenario, plan, property, found, call, others, keepsPlan, search = {} } = failing
+  const { scenario, plan, property, call, others, keepsPlan, search = {} } = failing
+  const { found = describeOrigin(plan.seed), notes = [] } = failing
   const { budget, full = false } = options
   const explanation = publisher.shrink(scenario, plan, property, {
     isShrunk: keepsPlan,
@@ -84,24 +84,16 @@ export function explainFailure(
   return {
     record,
     text(palette = plainPalette) {
-      const sections = listSections(explanation, full).toSpliced(1, 0, found ?? '')
-      const { paragraphs, ...publication } = publisher.publish(
-        record,
-        { scenario, explanation },
-        sections,
-      )
+      const publication = publisher.publish(record, { call, scenario, explanation }, found, [
+        ...listSections(explanation, full),
+        ...describeEndlessSilence(plan),
+        ...notes,
+        hasLooped ? loopNote : '',
+      ])
       const offersSaving = call.offersSaving && !failing.isSaved
-      const report = [
-        ...paragraphs,
-        hasLooped && loopNote,
-        ...formatExplanationHints(
-          { minimal: hasLooped || explanation.minimal },
-          options,
-          'options',
-        ),
-        formatEnding(record, { ...publication, scenario, call, located, search, offersSaving }),
-      ]
-      return colorize(addHiddenValuesNote(report.filter(Boolean).join('\n\n')), palette)
+      const isMinimal = hasLooped || explanation.minimal
+      const ending = { scenario, call, options, located, search, offersSaving, isMinimal }
+      return colorize(formatReport(record, { ...publication, ...ending }), palette)
     },
   }
 }

@@ -2,8 +2,8 @@
 // found, then shrunk, and then published: saved again, written as a page, and returned as text. All of
 // that passes one filter for credentials. A front end chooses the sentences and adds its commands.
 
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { mkdirSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Explanation } from '../../failures/explain/explain.ts'
 import {
@@ -18,8 +18,6 @@ import type { RunCache } from '../../failures/shrink/run-cache.ts'
 import { attemptTrial, restrictToProperty } from '../../failures/trials/trial-runner.ts'
 import { digest } from '../../platform/compiler/files.ts'
 import { writeFileAtomically } from '../../platform/corpus/atomic-write.ts'
-import { usesNodeTest } from '../../platform/corpus/current-test.ts'
-import { parseTestFileName } from '../../platform/corpus/inline-failure.ts'
 import { getReportFolder } from '../../platform/corpus/project.ts'
 import { findStorageProblem } from '../../platform/corpus/read-back.ts'
 import { UnshrunkFailure } from '../../platform/corpus/unshrunk-failure.ts'
@@ -28,6 +26,7 @@ import {
   type BudgetOptions,
   explainWithinBudget,
 } from '../../platform/runner/reports/budgeted-explanation.ts'
+import type { FailureOrigin } from '../../platform/runner/reports/ending-text.ts'
 import { renderReportHtml } from '../../platform/runner/reports/report-page.ts'
 import { toViewerExplanation } from '../../platform/runner/reports/viewer-explanation.ts'
 import { version } from '../../platform/version.ts'
@@ -37,21 +36,23 @@ import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { listLoadedFiles } from './exported-scenarios.ts'
 import { LoopLimit } from './loop-limit.ts'
 import { announceFailure, createProgressPrinter } from './shrinking-progress.ts'
+import type { TestCall } from './test-call.ts'
 
 interface SavedFile {
   readonly path: string
-  /** See `writeStub`. */
+  /** See `UnshrunkFailure`. */
   readonly stub: string | undefined
 }
 
 /** The defaults are those of a scenario's test. */
 interface Page {
+  readonly call: TestCall
   readonly scenario: Scenario
   readonly explanation: Explanation
   readonly recording?: Recording
   readonly name?: string
-  /** Distinguishes pages of one name. A page replaces one with the same key. */
-  readonly key?: string
+  /** A page replaces one with the same name and key. By default, each call has its own. */
+  readonly key?: string | undefined
   /** The user's files besides those that the test has loaded. */
   readonly userFiles?: readonly string[]
   /** Why the page cannot rerun the scenario. */
@@ -59,10 +60,11 @@ interface Page {
 }
 
 export interface Publication {
-  readonly paragraphs: string[]
+  readonly paragraphs: readonly string[]
+  readonly origin: FailureOrigin
   readonly saved: SavedFile | undefined
   /** Says why the failure was not saved, or has no token. */
-  readonly problems: string[]
+  readonly problem?: string | undefined
   /** False if no file or token would repeat it. */
   readonly isStorable: boolean
   /** The URL of the page, or a sentence that says why there is none. */
@@ -77,18 +79,6 @@ const omittedPageNote = `No page is written under CI. For one, repeat the failur
 function mayWritePage(): boolean {
   const { CI = '', [pageVariable]: request } = process.env
   return ['', '0', 'false'].includes(CI.toLowerCase()) || request === '1'
-}
-
-/**
- * `node --test` takes the folder that is named after a test file for a test, and fails unless it can
- * load it. Returns the path of the module that it then loads.
- */
-function writeStub(savedPath: string, { scenario, testRunner }: FailureRecord): string | undefined {
-  if (testRunner !== 'node' || !usesNodeTest() || parseTestFileName(scenario) === null)
-    return undefined
-  const path = `${dirname(dirname(savedPath))}/index.js`
-  writeFileSync(path, '// `node --test` takes this folder for a test, and needs a module in it.\n')
-  return path
 }
 
 export class FailurePublisher {
@@ -119,13 +109,12 @@ export class FailurePublisher {
   }
 
   /**
-   * @param origin Text that says which runs failed.
    * @param corpus The folder in which to save it, if any.
    * @param finding A suite's contradicting requests or missing items.
    */
   announce(
     { record, message }: RecordedFailure,
-    origin?: string,
+    origin?: FailureOrigin,
     corpus?: string,
     finding?: string,
   ): void {
@@ -137,7 +126,7 @@ export class FailurePublisher {
     const { scenario, filter, unshrunk } = this
     const hidden = filter.hide({ violation: { property: record.property, message }, finding })
     announceFailure(scenario.title, hidden.violation, {
-      origin,
+      origin: origin?.text,
       path: unshrunk?.path,
       finding: hidden.finding,
     })
@@ -175,29 +164,34 @@ export class FailurePublisher {
   /**
    * A file that cannot be written does not hide the failure, so this throws nothing for it.
    * @param record The shrunk failure, which replaces the one that `announce` has saved.
-   * @param paragraphs The report, without the commands that replay it.
+   * @param paragraphs The report, without its ending.
    */
-  publish(record: FailureRecord, page: Page | null, paragraphs: readonly string[]): Publication {
+  publish(
+    record: FailureRecord,
+    page: Page | null,
+    origin: FailureOrigin,
+    paragraphs: readonly string[],
+  ): Publication {
     const stored = this.save(record)
     // The page comes first, because its states and source code name further credentials.
     const link = page === null ? '' : this.writePage(record, page)
-    return { ...stored, link, paragraphs: this.filter.hide([...paragraphs]) }
+    return { ...stored, link, ...this.filter.hide({ origin, paragraphs }) }
   }
 
-  private save(record: FailureRecord): Pick<Publication, 'saved' | 'problems' | 'isStorable'> {
+  private save(record: FailureRecord): Pick<Publication, 'saved' | 'problem' | 'isStorable'> {
     const { unshrunk } = this
     const reportProblem = (text: string, isStorable: boolean) => {
       // If no file was to be written, the failure may come from one.
       const unsaved = unshrunk ? 'was not saved' : 'has no token'
       const outcome = unshrunk?.path ? `remains unshrunk in ${unshrunk.path}` : unsaved
-      return { saved: undefined, problems: [`The failure ${outcome}: ${text}`], isStorable }
+      return { saved: undefined, problem: `The failure ${outcome}: ${text}`, isStorable }
     }
     const problem = this.findStorageProblem(record)
     if (problem !== null) return reportProblem(problem, false)
     try {
       const path = unshrunk?.replace(this.addScheduleAndSteps(record)).path
-      const saved = path === undefined ? undefined : { path, stub: writeStub(path, record) }
-      return { saved, problems: [], isStorable: true }
+      const saved = path === undefined ? undefined : { path, stub: unshrunk?.stub }
+      return { saved, isStorable: true }
     } catch (error) {
       return reportProblem(getErrorMessage(error), true)
     }
@@ -207,12 +201,13 @@ export class FailurePublisher {
     return findStorageProblem(this.scenario, record, { failsAssertion: this.failsAssertion })
   }
 
-  private writePage({ property, hash, ...record }: FailureRecord, page: Page): string {
+  private writePage(record: FailureRecord, page: Page): string {
     const {
+      call,
       scenario,
       explanation,
       name = record.scenario,
-      key = `${scenario.title} ${property} ${hash}`,
+      key = call.identifyPage(record),
       userFiles = [],
       notLive = 'A test wrote it. For a page with the code, pass its token to lightcone replay with --report.',
     } = page

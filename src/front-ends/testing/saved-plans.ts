@@ -7,6 +7,7 @@ import { formatFailureName } from '../../platform/corpus/named-replay.ts'
 import { withRegion } from '../../platform/corpus/region/region.ts'
 import type { FailureToReplay } from '../../platform/corpus/replay-notes.ts'
 import { createReplayError, replaySavedFailures } from '../../platform/corpus/replay-selected.ts'
+import type { FailureOrigin } from '../../platform/runner/reports/ending-text.ts'
 import type { Diagnostic } from '../../simulator/kernel/diagnostics.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
@@ -18,16 +19,17 @@ import type { Run } from '../../simulator/simulation/simulation.ts'
 import { type SelectedFailure, selectSavedFailures } from './corpus-selection.ts'
 import { getPropertyOutcome } from './property-under-test.ts'
 import { reportDiagnostics } from './report-diagnostics.ts'
+import { describeSavedOrigin } from './report-ending.ts'
 import type { ScenarioLocation } from './scenario-file.ts'
 
 /**
- * A saved failure that does not pass: either its run, with a sentence on where it came from
+ * A saved failure that does not pass: either its run, with where it came from
  * (`found`), or a message that says why it could not be run or decided.
  */
 type FailingSavedFailure =
   | (Pick<CheckedFailure, 'region'> & {
       readonly run: Run
-      readonly found: string
+      readonly found: FailureOrigin
       readonly selected: SelectedFailure
     })
   | { readonly message: string }
@@ -53,7 +55,7 @@ export function findFailingSavedFailure(
     if (replayed.status === 'foreign') continue
     if (replayed.status !== 'replayed') return { message: createReplayError(replayed).message }
     const { selected, region, property } = replayed
-    const { path, failure, isCertain } = selected
+    const { failure, isCertain } = selected
     if (isExpectedIn(scenario, failure.plan, property)) continue
     diagnostics.push(...replayed.diagnostics)
     const { run } = replayed.result
@@ -61,11 +63,11 @@ export function findFailingSavedFailure(
     if (finding === 'upheld' || !withRegion(region, () => failsTest(run))) continue
     if (finding === 'undecided')
       return { message: formatUndecided(`The ${formatFailureName(selected)}`) }
-    const caveat = isCertain
-      ? ''
-      : ` It was saved for '${failure.scenario}'. If that is another scenario, pass { corpus: false } or another corpus.`
-    const note = replayed.note === null ? '' : ` ${replayed.note}`
-    return { ...replayed, run, found: `${formatSavedOrigin(path)}${caveat}${note}`, selected }
+    const caveat =
+      !isCertain &&
+      `It was saved for '${failure.scenario}'. If that is another scenario, pass { corpus: false } or another corpus.`
+    const found = describeSavedOrigin(selected, caveat, replayed.note)
+    return { ...replayed, run, found, selected }
   }
   if (diagnostics.length > 0) reportDiagnostics(scenario, diagnostics)
   const [broken] = unreadable
@@ -91,11 +93,6 @@ function getRole({ isCertain, isRequested, isOrphaned }: SelectedFailure): Failu
   if (isRequested) return 'requested'
   if (isCertain) return 'own'
   return isOrphaned ? 'orphaned' : 'uncertain'
-}
-
-/** @param path `undefined` for a token. */
-export function formatSavedOrigin(path: string | undefined): string {
-  return path ? `It is a failure that was saved before, as ${path}.` : 'The given token fails.'
 }
 
 export function formatUndecided(subject: string): string {

@@ -10,6 +10,7 @@ import { listOwnerNames, type ReplayRequest } from '../../platform/corpus/inline
 import type { NamedFailure } from '../../platform/corpus/named-replay.ts'
 import { defaultCorpusFolder, isFile, projectFolder } from '../../platform/corpus/project.ts'
 import type { SearchOptions } from '../../platform/corpus/token.ts'
+import type { CapturedStack } from '../../real-code/inline/stack-frames.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Property } from '../../simulator/properties/property.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
@@ -37,6 +38,8 @@ interface CallDetails {
   readonly property?: Property | null
   /** The scenario with the parameters of one test of a suite. */
   readonly variant?: Scenario
+  /** By default, the current one. */
+  readonly stack?: CapturedStack
 }
 
 export class ScenarioCall extends TestCall {
@@ -63,6 +66,7 @@ export class ScenarioCall extends TestCall {
     super(testFile, kind === 'run' ? title : numberCall(title))
     const location = locateScenario(scenario, { file: options.file, test: testFile })
     this.kind = kind
+    this.stack = details.stack ?? this.stack
     this.scenario = withOnlyProperty(variant, property)
     this.fileName = declaresProperty(scenario, property) ? location.name : null
     const { corpus = this.fileName === null ? this.ownCorpus : defaultCorpusFolder() } = options

@@ -7,6 +7,7 @@ import { saveFailure, updateFailure } from '../../platform/corpus/corpus.ts'
 import { findStorageProblem } from '../../platform/corpus/read-back.ts'
 import { withRegion } from '../../platform/corpus/region/region.ts'
 import { runForDebugger } from '../../platform/runner/debugger/muting.ts'
+import { describeOrigin } from '../../platform/runner/reports/ending-text.ts'
 import type { Batch } from '../../search/campaign/batch.ts'
 import {
   type CampaignPolicy,
@@ -120,7 +121,7 @@ export function testSavedFailures(
   const { run, selected } = failing
   const { path } = selected
   const inputs = (path !== undefined && describeInputs?.(run.plan, path)) || []
-  const found = [failing.found, ...inputs].join(' ')
+  const found = { text: [failing.found.text, ...inputs].join(' ') }
   const { property } = run.violations[0]!
   // A report may have advised a budget for a smaller counterexample.
   const keepsPlan =
@@ -154,14 +155,16 @@ function reportFailures(
   const runName = formatRunName(plan.seed)
   const hint = batch.seeds < seedCount ? ` To run all seeds: { seeds: ${seedCount} }.` : ''
   const isSearched = kind !== 'seed'
-  const found = isSearched
+  const details = isSearched
     ? batch.seeds === 0
       ? describeSystematicFailure(plan)
       : `None of ${seeds} fails, but ${runName}, which followed them, does.`
     : failuresMax === 1
       ? `The first run that fails is that of ${runName}.`
-      : `${batch.failed} of ${seeds} ${batch.failed === 1 ? 'fails' : 'fail'}; the shortest run is that of ${runName}.${hint}${unexplained.map(formatOtherFailure).join('')}`
-  const failing = { scenario, plan, property, found, others, call }
+      : `${batch.failed} of ${seeds} ${batch.failed === 1 ? 'fails' : 'fail'}; the shortest run is that of ${runName}.${hint}`
+  const found = describeOrigin(plan.seed, details)
+  const notes = [unexplained.map(formatOtherFailure).join('\n')]
+  const failing = { scenario, plan, property, found, notes, others, call }
   const { corpus, source } = call
   if (corpus === undefined)
     return {
@@ -169,24 +172,23 @@ function reportFailures(
       text: (palette) => explainFailure(failing, options).text(palette),
     }
   const publisher = announcePlan(failing, corpus)
-  const problems: string[] = []
   const further = unexplained.flatMap(({ runs, violation }: DistinctFailure) => {
     const record = createFailureRecord(scenario, runs[0]!.plan, violation.property, source)
     const problem = findStorageProblem(scenario, record)
     if (problem !== null) {
-      problems.push(`The failure of ${formatRunName(record.plan.seed)} was not saved: ${problem}`)
+      notes.push(`The failure of ${formatRunName(record.plan.seed)} was not saved: ${problem}`)
       return []
     }
     const failure = addSchedule(scenario, record)
     const { path, isNew } = saveFailure(corpus, failure)
     return isNew ? { path, failure } : []
   })
-  const report = [explainFailure(failing, options, publisher).text(), ...problems].join('\n\n')
+  const report = explainFailure(failing, options, publisher).text()
   for (const saved of further) updateFailure(saved, publisher.addSteps(saved.failure))
   return { verdict: 'violated', text: (palette) => colorize(report, palette) }
 }
 
 function formatOtherFailure({ count, runs, violation }: DistinctFailure): string {
   const seed = formatRunName(runs[0]!.plan.seed)
-  return `\nA different failure occurs in ${count === 1 ? seed : `${count} of them, such as ${seed}`}: ${identifyFailure(violation)}`
+  return `A different failure occurs in ${count === 1 ? seed : `${count} runs, such as ${seed}`}: ${identifyFailure(violation)}`
 }

@@ -8,9 +8,9 @@ import {
   readRealClockMs,
 } from '../../platform/progress/progress-log.ts'
 import type { BudgetOptions } from '../../platform/runner/reports/budgeted-explanation.ts'
+import { describeOrigin, type FailureOrigin } from '../../platform/runner/reports/ending-text.ts'
 import type { Campaign } from '../../search/campaign/campaign.ts'
 import type { DistinctFailure } from '../../search/campaign/distinct-failures.ts'
-import { formatRunName } from '../../search/runs/run-name.ts'
 import { escapeForTerminal } from '../../simulator/data/format.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
 import type { Violation } from '../../simulator/simulation/properties/violation.ts'
@@ -24,7 +24,7 @@ const findingLinesMin = 3
 const unshrunkRemark = 'This is the run before shrinking, so the details of the report may differ.'
 
 interface Announcement {
-  /** Text that says which runs failed. */
+  /** A sentence that says how it was found. */
   readonly origin?: string | undefined
   /** The file in which it was saved, if any. */
   readonly path?: string | undefined
@@ -50,7 +50,7 @@ export function announceFailure(
   const heading = `lightcone: '${title}' fails: ${truncateLine(text, messageLengthMax)}`
   const remarks = [
     finding === undefined ? '' : unshrunkRemark,
-    ...origin.split('\n'),
+    origin,
     path === undefined ? '' : `Until it is shrunk, it is stored in ${path}.`,
   ].filter(Boolean)
   const details = shortenFinding(
@@ -69,7 +69,7 @@ function shortenFinding(finding: string | undefined, linesMax: number): string[]
 
 /** Returns a callback that announces a campaign's first failure if its other seeds take long. */
 export function createFailureAnnouncer(
-  announce: (plan: Plan, property: string, origin: string) => void,
+  announce: (plan: Plan, property: string, origin: FailureOrigin) => void,
   readClockMs: () => number = readRealClockMs,
 ): (campaign: Pick<Campaign, 'failures'>) => void {
   let first: { readonly failure: DistinctFailure; dueAt: number } | undefined
@@ -81,8 +81,8 @@ export function createFailureAnnouncer(
       first.dueAt = Infinity
       const { violation, runs } = first.failure
       const { plan } = runs[0]!
-      const origin = `That is ${formatRunName(plan.seed)}. Further seeds are running.`
-      announce(plan, violation.property, origin)
+      const text = `${describeOrigin(plan.seed).text} Further seeds are running.`
+      announce(plan, violation.property, { text })
     }
   }
 }

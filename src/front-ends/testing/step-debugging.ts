@@ -21,9 +21,13 @@ export function readRequestedStep(): number | undefined {
   return text ? parseStepNumber(text, stepVariable) : undefined
 }
 
-/** If a step or a replay is requested, keeps all runs but the reported one from hitting breakpoints. */
-export function muteUntilRequestedStep(): void {
-  if (readRequestedStep() !== undefined || process.env[replayVariable]) muteBreakpoints()
+/**
+ * If a step or a replay is requested, keeps all runs but the reported one from hitting breakpoints.
+ * Returns a function that restores the previous setting.
+ * @param replay The test's option of that name.
+ */
+export function muteIfReplaying(replay?: string): () => void {
+  return muteBreakpoints(Boolean(readRequestedStep() ?? replay ?? process.env[replayVariable]))
 }
 
 /** Turns off vitest's timeout for the tests that are declared from now on, if a replay may pause. */
@@ -56,16 +60,11 @@ export function formatStepNote(
   if (requested !== undefined) return describeStop(number, located, format(listAttachCommand(test)))
   return replayVariable in variables
     ? `put ${stepVariable}=${number} before that command`
-    : format(listCommand(test))
-}
-
-/** A plain script keeps its arguments. */
-export function listCommand(test: TestSelection): string[] {
-  return [...listTestCommand(test), ...(test.runner === 'node' ? process.argv.slice(2) : [])]
+    : format(listTestCommand(test))
 }
 
 function listAttachCommand(test: TestSelection): string[] {
-  const command = listCommand(test)
+  const command = listTestCommand(test)
   if (test.runner === 'vitest') return [...command, '--inspect-brk', '--no-file-parallelism']
   if (test.runner === 'mocha') return [...command, '--inspect-brk']
   const args =

@@ -20,6 +20,11 @@ import { formatPath, projectFolder } from '../../platform/corpus/project.ts'
 import { formatRegion } from '../../platform/corpus/region/region.ts'
 import type { SearchOptions } from '../../platform/corpus/token.ts'
 import { expandToken } from '../../platform/corpus/token-original.ts'
+import {
+  type CapturedStack,
+  captureStack,
+  listUserAndPackageFrames,
+} from '../../real-code/inline/stack-frames.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { escapeForTerminal } from '../../simulator/data/format.ts'
 import { withoutUndefined } from '../../simulator/options/defaults.ts'
@@ -50,6 +55,8 @@ export class TestCall {
   hasTakenRequest = false
   /** Whether no other test can own that failure, so that a token may become a file of this one. */
   ownsRequest = false
+  /** Where the user's test makes the call. */
+  stack: CapturedStack = captureStack()
   protected readonly sameTitle: FailureRecord['sameTitle']
   protected readonly testPath: string
   /** If it replays one. Its next token or file keeps the original plan. */
@@ -66,6 +73,22 @@ export class TestCall {
   /** The folder of saved failures beside the test file. */
   get ownCorpus(): string {
     return formatPath(join(dirname(this.testFile), defaultCorpusName))
+  }
+
+  /** Tells apart the pages of failures, also those of tests with equal names. */
+  identifyPage({ property, plan, hash }: FailureRecord): string {
+    return [this.testFile, this.name, this.sameTitle?.position, property, plan.seed, hash].join(' ')
+  }
+
+  /** The frames of the call, which begin in the user's code. */
+  get frames(): string[] {
+    return listUserAndPackageFrames(this.stack).filter((it) => !it.includes('/fast-check/lib/'))
+  }
+
+  /** Creates an error whose stack is that of the call. */
+  createError(message: string, options?: ErrorOptions): Error {
+    const stack = [`Error: ${message}`, ...this.frames].join('\n')
+    return Object.assign(new Error(message, options), { stack })
   }
 
   /** Returns the options that repeat a search, if the environment has a token for this call's. */

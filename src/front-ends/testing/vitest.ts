@@ -3,7 +3,7 @@ import { observeModuleReads } from '../../platform/corpus/region/module-reads.ts
 import type { Model } from '../../simulator/checkers/linearizability/model.ts'
 import type { Property } from '../../simulator/properties/property.ts'
 import { watchForStalls } from './stall-notice.ts'
-import { liftTimeoutForDebugger, muteUntilRequestedStep } from './step-debugging.ts'
+import { liftTimeoutForDebugger, muteIfReplaying } from './step-debugging.ts'
 import { watchForSkippedReplay } from './test-file-end.ts'
 import { toHaveExercised } from './vitest/exercised.ts'
 import { type LinearizableMatcherOptions, toBeLinearizable } from './vitest/linearizable.ts'
@@ -13,7 +13,7 @@ import { type ExplainedOptions, toUphold, type UpholdOptions } from './vitest/up
 expect.extend({ toUphold, toBeLinearizable, toHaveExercised, toReplayIdentically })
 observeModuleReads()
 watchForStalls()
-muteUntilRequestedStep()
+muteIfReplaying()
 liftTimeoutForDebugger()
 watchForSkippedReplay()
 

@@ -163,6 +163,7 @@ function findNodeTest(): CurrentTest {
     title,
     titles: [],
     fileRun: process,
+    args: process.argv.slice(2),
     flags: process.execArgv.filter((flag, index, flags) =>
       isChild
         ? loadingFlag.test(flag)

@@ -12,15 +12,18 @@ export interface TestSelection {
   readonly name: string | undefined
   /** Those of Node.js or mocha, such as a loader. */
   readonly flags?: readonly string[]
+  /** Those of a plain script. */
+  readonly args?: readonly string[]
 }
 
 const filterFlags = { vitest: '-t', jest: '-t', mocha: '--grep', node: '--test-name-pattern' }
 
 /** Lists the words of the command. vitest takes a part of a path, and Jest a path or a pattern. */
-export function listTestCommand({ runner, file, name, flags = [] }: TestSelection): string[] {
+export function listTestCommand(test: TestSelection): string[] {
+  const { runner, file, name, flags = [], args = [] } = test
   const path = toOperand(isFile(file) ? formatPath(file) : file)
   const filter = name ? [filterFlags[runner], toPattern(name)] : []
-  if (runner === 'node') return ['node', ...flags, ...filter, path]
+  if (runner === 'node') return ['node', ...flags, ...filter, path, ...args]
   if (runner === 'mocha') return [packageRunner, 'mocha', path, ...flags, ...filter]
   if (runner === 'vitest') return [packageRunner, 'vitest', 'run', path, ...filter]
   const files = isFile(file) ? ['--runTestsByPath', path] : [toPattern(file)]

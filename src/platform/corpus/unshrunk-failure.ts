@@ -2,15 +2,22 @@
 // found, and replaced afterwards. At every moment one of the two is on disk. Only a file that this
 // object created, and that nobody has changed since, is ever overwritten or removed.
 
-import { readFileSync, rmSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import type { FailureRecord } from '../../failures/replay/failure-record.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import { corpusPath, locateFailure, saveFailure, writeFailure } from './corpus.ts'
+import { usesNodeTest } from './current-test.ts'
 import { formatFailureJson } from './failure-json.ts'
+import { parseTestFileName } from './inline-failure.ts'
+
+const stubText = '// `node --test` takes this folder for a test, and needs a module in it.\n'
 
 export class UnshrunkFailure {
   /** `undefined` unless it was saved. `replace` tries again, and throws the error. */
   path: string | undefined
+  /** The module that `node --test` needs beside the file, if any. */
+  stub: string | undefined
   private readonly folder: string
   /** `undefined` unless this object created the file. */
   private writtenText: string | undefined
@@ -25,6 +32,7 @@ export class UnshrunkFailure {
     try {
       const { path, isNew } = saveFailure(this.folder, failure)
       this.path = path
+      this.addStub(path, failure)
       if (isNew) this.writtenText = formatFailureJson(failure)
     } catch (error) {
       if (!(error instanceof UsageError)) throw error
@@ -42,12 +50,25 @@ export class UnshrunkFailure {
       return { path, isNew: true }
     }
     const saved = saveFailure(folder, shrunk)
+    this.addStub(saved.path, shrunk)
     if (saved.path !== path) this.discard()
     return saved
   }
 
   discard(): void {
     if (this.ownsFile()) rmSync(this.path!, { force: true })
+  }
+
+  /** `node --test` takes the folder that is named after a test file for a test, and loads it. */
+  private addStub(savedPath: string, { scenario, testRunner }: FailureRecord): void {
+    if (testRunner !== 'node' || !usesNodeTest() || parseTestFileName(scenario) === null) return
+    const path = `${dirname(dirname(savedPath))}/index.js`
+    try {
+      if (!existsSync(path)) writeFileSync(path, stubText)
+      this.stub = path
+    } catch {
+      // The failure is saved all the same, and `node --test` names the folder that it cannot load.
+    }
   }
 
   private ownsFile(): boolean {

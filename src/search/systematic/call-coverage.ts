@@ -176,11 +176,17 @@ function formatFaultCounts({ singleFaults, pairs }: FaultCounts): string {
 }
 
 const endlessSilenceNote =
-  "Its silence never ends, because it is 'half-open' or hits a heartbeat, which must detect a dead connection. Any ping counts as one, unless you pass serviceFaults({ heartbeats: [] })."
+  "The silence of this run never ends, because it is 'half-open' or hits a heartbeat, which must detect a dead connection. Any ping counts as one, unless you pass serviceFaults({ heartbeats: [] })."
 
 function isEndlessSilence(fault: Fault): boolean {
   if (fault.type !== 'call' || fault.action.type !== 'disconnect') return false
   return fault.action.how === 'silence' && fault.action.lasts === undefined
+}
+
+/** Returns the advice for a systematic run whose connection stays silent. */
+export function describeEndlessSilence({ seed, faults }: Plan): string[] {
+  const isSilent = faults.some(({ fault }) => isEndlessSilence(fault))
+  return isSilent && parseRunName(seed)?.kind === 'systematic' ? [endlessSilenceNote] : []
 }
 
 /** Says which systematic, dense or race run fails. */
@@ -195,8 +201,7 @@ export function describeSystematicFailure({ seed, faults, conditions }: Plan): s
       : ` Its plan also has ${pluralize(otherCount, 'scripted or random fault')}.`
   if (parseRunName(seed)?.kind === 'race')
     return `A race run ${count === 0 ? 'without faults at calls' : `with ${pluralize(count, 'fault')}`} fails.${others}`
-  const note = faults.some(({ fault }) => isEndlessSilence(fault)) ? ` ${endlessSilenceNote}` : ''
   return count === 0
     ? `The first systematic run fails, before any fault is placed at a call.${others}`
-    : `A systematic run with ${pluralize(count, 'fault')} fails.${note}${others}`
+    : `A systematic run with ${pluralize(count, 'fault')} fails.${others}`
 }

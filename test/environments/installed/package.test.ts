@@ -293,12 +293,12 @@ describe('the package', () => {
       (result) => result.failureMessages,
     )
     expect(text).toContain('✗ mutual exclusion is violated')
-    expect(text).toMatch(/! fault#1: at .* crash server/)
+    expect(text).toMatch(/needs 1 fault: at .* crash server/)
     expect(text).toMatch(/Keep: +commit corpus\/lock\/mutual-exclusion-\w+\.json/)
     expect(readdirSync(join(consumer.folder, 'corpus/lock'))).toHaveLength(1)
     expect(
       consumer.vitestReport('lock.test.ts').testResults[0]!.assertionResults[0]!.failureMessages[0],
-    ).toContain('It is a failure that was saved before, as corpus/lock/')
+    ).toContain('The saved failure corpus/lock/')
     consumer.write('lock.ts', fixed)
     expect(consumer.vitestReport('lock.test.ts')).toMatchObject({
       numPassedTests: 3,

@@ -49,7 +49,7 @@ describe('explain', () => {
 
   it('marks the entries without which the property holds', () => {
     expect(explanation.necessary).toEqual(['fault#1', 'fault#2'])
-    const text = explanationText(explanation)
+    const text = explanationText(explanation, { full: true })
     expect(text).toContain('\n  ! fault#2: at 400 ms crash n3 for 1 ms')
     expect(text).toContain('\n    every message takes 1 ms\n')
     expect(text).toMatch(
@@ -64,7 +64,7 @@ describe('explain', () => {
     })
     expect(hurried.minimal).toBe(false)
     expect(hurried.necessary).toEqual([])
-    expect(explanationText(hurried)).toContain('stopped early')
+    expect(explanationText(hurried, { full: true })).toContain('stopped early')
   })
 
   it('draws a lane per node and an arrow per message of the causal trace', () => {
@@ -158,7 +158,9 @@ describe('a causal trace', () => {
 
 it('names the seed that it used instead of a longer failure', { tags: 'slow' }, () => {
   const others = () => [failingAfter(5)]
-  const text = explanationText(explain(countedBoots, failingAfter(8), fewBoots.name, { others }))
+  const text = explanationText(explain(countedBoots, failingAfter(8), fewBoots.name, { others }), {
+    full: true,
+  })
   expect(text).toContain(
     'Counterexample (from seed 5, which was smaller than the given failure at one stage of shrinking;',
   )

@@ -21,6 +21,7 @@ describe('a failure at the deadline', { tags: 'slow' }, () => {
   it('is shrunk with a short deadline, and reported with the full one', async () => {
     const { message, fullRuns } = await shrinkFailure(createGossipStore('no repair'), {
       swarm,
+      full: true,
     })
     expect(message).toContain('shrunk from 14 operations')
     expect(fullRuns).toBeLessThan(10)

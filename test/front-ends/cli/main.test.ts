@@ -285,7 +285,7 @@ describe('a project', () => {
       from: 'clocks/deep',
     })
     expect(out).toMatch(
-      /^✗ clocks\/fast, .*Saved as \.\.\/\.\.\/corpus\/clocks\/fast\/few-ticks-\w+\.json/s,
+      /^✗ clocks\/fast, .*commit \.\.\/\.\.\/corpus\/clocks\/fast\/few-ticks-\w+\.json/s,
     )
     expect((await project.run(['run', 'clocks/fast.ts', '--seeds', '1'])).out).toContain(
       '✗ corpus/clocks/fast/few-ticks-',

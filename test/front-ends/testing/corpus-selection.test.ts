@@ -69,10 +69,10 @@ describe('a saved failure is replayed', () => {
     const scenario = await load(root, file)
     expectPass(scenario)
     save(join(root, from), name)
-    expectFailure(scenario, /saved before, as [^\n]*json\.\n[\s\S]*\nReplay: /)
-    expectFailure({ ...scenario, events: 1_000 }, 'saved before')
+    expectFailure(scenario, /json still fails\. Add .*\nReplay: /)
+    expectFailure({ ...scenario, events: 1_000 }, 'The saved failure')
     expect(() => check(scenario, { runs: 1, assert: (run) => run.verdict === 'passed' })).toThrow(
-      'saved before',
+      'The saved failure',
     )
     expectPass(scenario, { corpus: false })
   })
@@ -92,7 +92,7 @@ describe('a saved failure is replayed', () => {
     const root = createProject({ 'rare.ts': 'export default RARE' })
     save(root, 'old-name')
     expectFailure(await load(root, 'rare.ts'), "It was saved for 'old-name'")
-    expectFailure(createRare('Inline'), 'saved before', { corpus: join(root, 'corpus') })
+    expectFailure(createRare('Inline'), 'The saved failure', { corpus: join(root, 'corpus') })
   })
 
   it('for a copy of the scenario under another title', { tags: 'slow' }, async () => {
@@ -133,7 +133,7 @@ describe('a saved failure is replayed', () => {
     const root = createProject({ 'rare.ts': "export default createRare('Throws', true)" })
     const scenario = await load(root, 'rare.ts')
     save(root, 'rare', scenario, 'no-crash')
-    expectFailure(scenario, /Uncaught Error[\s\S]*saved before/)
+    expectFailure(scenario, /Uncaught Error[\s\S]*The saved failure/)
   })
 })
 
@@ -187,8 +187,8 @@ it('a saved failure of a swarm is replayed only for parameters that can draw it'
     join(root, 'corpus'),
     createFailureRecord(swarm, plan, 'never 7', { engine: '0', scenario: 'swarm' }),
   )
-  expectFailure(swarm, 'saved before')
-  expectFailure(withParameters(swarm, { limit: 7 }), 'saved before')
+  expectFailure(swarm, 'The saved failure')
+  expectFailure(withParameters(swarm, { limit: 7 }), 'The saved failure')
   expectPass(withParameters(swarm, { limit: 9 }))
   // A scenario without parameters cannot run that plan, although it has a property of that name.
   const source = readFileSync(join(root, 'swarm.ts'), 'utf8')
@@ -230,7 +230,7 @@ it('a shrunk failure is skipped if other parameters add a node that its plan lac
     join(root, 'corpus'),
     createFailureRecord(sized, plan, 'never 7', { engine: '0', scenario: 'sized' }),
   )
-  expectFailure(sized, 'saved before')
+  expectFailure(sized, 'The saved failure')
   expectPass(withParameters(sized, { size: 3 }))
 })
 
@@ -254,6 +254,6 @@ it('a counterexample of verify is skipped if its parameter is fixed to another v
     join(root, 'corpus'),
     createFailureRecord(capped, plan, 'never 7', { engine: '0', scenario: 'capped' }),
   )
-  expectFailure(capped, 'saved before')
+  expectFailure(capped, 'The saved failure')
   expectPass(withParameters(capped, { cap: 20 }))
 })

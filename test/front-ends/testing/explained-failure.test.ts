@@ -54,7 +54,7 @@ it('a long script is truncated to fit a screen, and a long trace keeps its last 
     { ...failing, plan: { ...planOf(lock, 4), faults: many } },
     { budget: 0 },
   ).text()
-  expect(text).toContain('\nWith more time it may get smaller: { budget: seconds(60) }.\n\n')
-  expect(text).toMatch(/\n {4}fault#\d+: at [^\n]*\n {4}… 47 faults more\n/)
-  expect(text).toMatch(/holds: false → true.*\n\nCounterexample/)
+  expect(text).toContain(' With { budget: seconds(60) } it may get smaller.\nReplay: ')
+  expect(text).toMatch(/\n {2}fault#4: at [^\n]*\n {2}… 46 faults more\n/)
+  expect(text).toMatch(/holds: false → true.*\n\nInputs of this run/)
 })

@@ -1,4 +1,6 @@
-import { lateMessages, ms, serviceFaults } from 'lightcone'
+import { always, lateMessages, ms, serviceFaults } from 'lightcone'
+import { check } from 'lightcone/fast-check'
+import 'lightcone/vitest'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
 import { expect, it } from 'vitest'
 import {
@@ -7,6 +9,7 @@ import {
   parseToken,
 } from '../../../src/platform/corpus/token.ts'
 import { catchFailure } from '../../real-code/inline/run-once.ts'
+import lock from './lock-server.ts'
 
 async function ping(sim: Sim) {
   sim.node('server', (node) => node.onMessage(() => 'pong'))
@@ -80,3 +83,32 @@ it.each(['guided run 2', 'game 2', 'systematic 1', 'race 1'])(
     await expect(run(options, body)).rejects.toThrow(`[stale-replay:${seed}]`)
   },
 )
+
+const catchError = async (test: () => unknown) => await catchFailure(Promise.try(test))
+const options = { corpus: false, budget: 0 } as const
+
+it.each([
+  ['toUphold', () => expect(lock).toUphold(options)],
+  ['check', () => check(lock, { ...options, seed: 1 })],
+  ['an assertion of check', () => check(lock, { ...options, seed: 1, assert: () => false })],
+  ['simulated', () => run({ faults })],
+  ['a property of simulated', () => run({ holds: [always('never', () => false)] })],
+])(
+  'the report of %s has the ending, and a stack in the test',
+  { tags: 'slow' },
+  async (_, test) => {
+    const { message, stack } = await catchError(test)
+    expect(message).toMatch(
+      /\n\nFound (?:with seed \d+|by a search of [a-z ]+)\. Add \{ full: true \} for every event\..*\nReplay: .*\nDebug: .*\nViewer: .*$/,
+    )
+    expect(message).not.toMatch(/Counterexample|systematic run|seeds fail/)
+    expect(stack!.split(message)[1]).toMatch(/^\n +at .*report-ending\.test\.ts/)
+  },
+)
+
+it('two calls with the same run have their own pages', { tags: 'slow' }, async () => {
+  const findPage = async () =>
+    /^Viewer: (.*)/m.exec((await catchError(() => expect(lock).toUphold(file))).message)![1]
+  const file = { ...options, file: 'lock' }
+  expect(await findPage()).not.toBe(await findPage())
+})

@@ -48,7 +48,7 @@ describe('a token in toUphold', { tags: 'slow' }, () => {
   })
 
   it('fails after an edit, although its plan passes', () => {
-    expect(() => expect(edited).toUphold({ token, budget: 0 })).toThrow('saved before')
+    expect(() => expect(edited).toUphold({ token, budget: 0 })).toThrow('The given token fails')
     expect(() => expect(edited).not.toUphold({ token })).toThrow('[passing-replay:')
   })
 
@@ -62,7 +62,7 @@ describe('a token in toUphold', { tags: 'slow' }, () => {
   it('has the same verdict under a debugger', () => {
     inspector.open(0, '127.0.0.1')
     onTestFinished(() => inspector.close())
-    expect(() => expect(edited).toUphold({ token, budget: 0 })).toThrow('saved before')
+    expect(() => expect(edited).toUphold({ token, budget: 0 })).toThrow('The given token fails')
   })
 
   it.each([[{ node: '0.10.0' }, 'Node 0.10.0']])(

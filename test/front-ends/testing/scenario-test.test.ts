@@ -306,13 +306,12 @@ describe('the front ends', { tags: 'slow' }, () => {
   const findPrinted = (test: string) =>
     failures.find((text) => new RegExp(`FAIL .*> ${test}`).test(text))
   const cli = (...args: string[]) => command.run([...args, '--no-corpus'])
-  /** The paragraphs up to the hints, without the one that says how the failure was found. */
+  /** The paragraphs before the ending. */
   const getExplanation = (text = '') =>
     text
       .slice(text.indexOf('✗'))
-      .split(/\n\nTo (?:show|see)|\n\nReplay:/)[0]!
+      .split(/\n\n(?:Found|The saved failure|The given) /)[0]!
       .split('\n\n')
-      .filter((paragraph) => !/^(?:\d+ of \d+ seed|None of|The first run|Plan \d)/.test(paragraph))
   const getToken = (text = '') => /lc1_[\w-]+/.exec(text)?.[0]
 
   beforeAll(() => {

@@ -27,7 +27,7 @@ it('announces the first failure once, if the campaign goes on for a second', () 
   let now = 0
   const announced: unknown[] = []
   const onProgress = createFailureAnnouncer(
-    (_plan, property, origin) => announced.push([now, property, origin]),
+    (_plan, property, origin) => announced.push([now, property, origin.text]),
     () => now,
   )
   const failure = { violation: { property: 'safe' }, runs: [{ plan: { seed: '7' } }] }
@@ -119,20 +119,4 @@ it('keeps the summary and the latest requests of a long finding, within twelve l
   expect(lines).toHaveLength(12)
   expect(lines.slice(1, 3)).toEqual(['  A read:', '    …'])
   expect(lines[8]).toMatch(/^ {4}11 x{190,200}…$/)
-})
-
-it('indents each line that says which runs failed', () => {
-  const texts: string[] = []
-  const origin = 'Seed 1 fails.\nA different failure occurs in seed 2.'
-  announceFailure(
-    'store',
-    { property: 'safe', message: '' },
-    { origin },
-    {
-      write: (text) => texts.push(text),
-    },
-  )
-  expect(texts).toEqual([
-    "lightcone: 'store' fails: safe is violated\n  Seed 1 fails.\n  A different failure occurs in seed 2.\n",
-  ])
 })

@@ -35,15 +35,13 @@ it.each([
   ['after a request', 'http.createServer(() => process.exit(1)).listen(80)', {}],
 ])('explains a crash %s', { tags: 'slow' }, async (_, code, options) => {
   const { error } = await fail(code, options)
-  expect(error.message).toContain('Seed 1 fails')
+  expect(error.message).toMatch(/^Found with seed 1\..*\nReplay: /m)
 })
 
 it('toUphold explains the crash of a scheduled job', () => {
   const nodes = { job: inlineProgram('setTimeout(() => process.exit(1), 60_000)') }
   const job = scenario({ title: 'Job', nodes, until: seconds(61) })
-  expect(() => expect(job).toUphold('no-crash', { seeds: 2, corpus: false })).toThrow(
-    '2 of 2 seeds fail',
-  )
+  expect(() => expect(job).toUphold('no-crash', { seeds: 2, corpus: false })).toThrow('\nReplay: ')
 })
 
 it('toUphold repeats only the first run of a program that crashes at start-up', () => {

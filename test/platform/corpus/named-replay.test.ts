@@ -15,7 +15,7 @@ const changes = {
 }
 
 const outcomes = {
-  fails: { errors: expect.stringMatching(/saved before|still fails|given token fails/) },
+  fails: { errors: expect.stringMatching(/still fails|given token fails/) },
   silent: { errors: '', notes: '' },
   orphaned: { notes: expect.stringContaining('[orphaned-failure:') },
   refused: { errors: expect.stringContaining('No test took') },

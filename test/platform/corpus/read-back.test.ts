@@ -70,7 +70,7 @@ function checkAndSave(store: typeof withBuffer, options: Parameters<typeof check
 it('a test replays the failure that it has saved with a Buffer', { tags: 'slow' }, () => {
   const { saved, getMessage } = checkAndSave(withBuffer)
   expect(saved).toHaveLength(1)
-  expect(getMessage()).toContain('a failure that was saved before')
+  expect(getMessage()).toContain('still fails')
 })
 
 it.for([

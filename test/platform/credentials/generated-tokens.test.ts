@@ -249,7 +249,7 @@ describe('a generated value', { tags: 'slow' }, () => {
 
   it('that is the seed stays readable', () => {
     const report = run('seed', { KEY: value })
-    expect(report).toContain(`Seed ${value} fails`)
+    expect(report).toContain(`Found with seed ${value}.`)
     expect(report).not.toContain('<secret')
   })
 })

@@ -6,7 +6,7 @@ import { type Cell, nameCell } from './cells.ts'
 import { isCommand, isInline, type Outcome, type Stage, UserProject } from './user-project.ts'
 
 /** How front ends report a failure that comes from the corpus. */
-const savedBefore = /still does not hold|saved before|saved failure .* still fails/
+const savedBefore = /still does not hold|The saved failure .* (?:still fails|fails in this test)/
 
 /** What a cell's front end, and the replay of its first saved failure, did in one stage. */
 interface StageResult extends Outcome {

@@ -135,7 +135,7 @@ describe('a queue', { timeout: 900_000 }, () => {
 
   it('reports and shrinks failures while the run continues, and stops cleanly', async () => {
     const [run, one] = [queued('run often --seeds 1000000000'), worker()]
-    await run.waitForStderr('To see it again')
+    await run.waitForStderr('Replay: ')
     expect(run.err).toMatch(
       /✗ often, seed \d+: 'few starts' does not hold.*often, seed 38, shrunk by a worker/s,
     )

@@ -116,13 +116,15 @@ const checks = { always: () => false, b: (all) => !all.includes('b'), none: (all
   ] as const)('of a saved failure %s', async ([, bug, expected]) => {
     const line = `run table.mjs --corpus ${bug}`
     project.write('paused', '')
-    expect((await runCommand(async () => {}, line, { BUG: 'always' })).output).toContain('Saved as')
+    expect((await runCommand(async () => {}, line, { BUG: 'always' })).output).toMatch(
+      /Keep: +commit /,
+    )
     const { status, output } = await runPaused(line, bug)
     expect(status, output).toBe(expected)
   })
 
   test('still lets a failure be saved', async () => {
-    expect((await runPaused('run table.mjs --corpus new', 'b')).output).toContain('Saved as')
+    expect((await runPaused('run table.mjs --corpus new', 'b')).output).toMatch(/Keep: +commit /)
   })
 
   test.for([

@@ -87,7 +87,7 @@ async function checkAsync({ program, faults, ending, firstSeed }: AsyncCase): Pr
   if (detail === undefined) return [notFound]
   const alarms: Alarm[] = []
   const repeated = await run(true, { save: false, budget: 0 })
-  if (!/still fails\.$/m.test(repeated ?? '') || repeated.includes('original plan'))
+  if (!/still fails\. Add /.test(repeated ?? '') || repeated.includes('original plan'))
     alarms.push({
       name: 'the shrunk run has a fault that is not allowed',
       detail: [repeated, detail],

@@ -19,7 +19,7 @@ import { createRecoverySuite } from './planted-commit.ts'
 describe('a race of recovery', { tags: 'slow' }, () => {
   it('is found by check', () => {
     expect(() => check(createRecoverySuite(true), { seed: 1, runs: 100, corpus: false })).toThrow(
-      /contested run \d+/,
+      'a search of slow links around a decision',
     )
   })
 

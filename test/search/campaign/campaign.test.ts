@@ -39,7 +39,9 @@ it.each([
     /5 of 100 seeds/,
   ],
 ])('after a failure, toUphold %s', { tags: 'slow' }, (_, fields, options, message) => {
-  expect(() => expect(dice(fields)).toUphold({ corpus: false, ...options })).toThrow(message)
+  expect(() => expect(dice(fields)).toUphold({ corpus: false, full: true, ...options })).toThrow(
+    message,
+  )
 })
 
 it('not.toUphold looks past a handler that throws for the violation that it expects', () => {

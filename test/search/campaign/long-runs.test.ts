@@ -62,7 +62,7 @@ function checkLists(checked: Scenario, more: CheckOptions = {}): void {
 describe('the long runs of check', () => {
   test('find an overflow that its plans miss', { tags: 'slow' }, () => {
     expect(messageOf(() => checkLists(create(fits)))).toMatch(
-      /^✗ fits is violated.*All 2 plans pass, but .*long/s,
+      /^✗ fits is violated.*Found by a search of long workloads/s,
     )
   })
 
@@ -78,7 +78,9 @@ describe('the long runs of check', () => {
     }))
     const seldomTooLong = fc.array(fc.constant('put'), { maxLength: capacity + 2, size: 'max' })
     const plan = plans(varied, { operations: { worker: seldomTooLong } })
-    expect(messageOf(() => check(varied, { ...options, plan }))).toContain('which followed them')
+    expect(messageOf(() => check(varied, { ...options, plan }))).toContain(
+      'a search of long workloads',
+    )
   })
 
   test('are left out with a warning beside an assert function', () => {
@@ -107,7 +109,9 @@ describe.each([
 
   test.each(Object.entries(others))('that hangs in %s fails', { tags: 'slow' }, (_, more) => {
     const nodes = { worker: worker({ hangs: true }), ...more }
-    expect(messageOf(() => checkLists(create(goal, { nodes })))).toContain('which followed them')
+    expect(messageOf(() => checkLists(create(goal, { nodes })))).toContain(
+      'a search of long workloads',
+    )
   })
 
   test('that hangs shrinks to the hang, and passes once it is fixed', { tags: 'slow' }, () => {
@@ -119,7 +123,7 @@ describe.each([
     expect(messageOf(() => checkLists(hanging, saving))).toContain('fails then too')
     const [{ failure }] = readCorpus(corpus).saved
     expect(failure.plan.operations.worker).toHaveLength(hangsAt + 1)
-    expect(messageOf(() => checkLists(hanging, saving))).toContain('saved before')
+    expect(messageOf(() => checkLists(hanging, saving))).toContain('The saved failure')
     expect(replay(hanging, failure).outcome).toBe('reproduced')
     checkLists(fixed, saving)
     expect(replay(fixed, failure).outcome).toBe('passes')

@@ -35,7 +35,7 @@ test('a race of two delays is found, repeated by its label, and saved with those
   const body = checkCache(declareFake)
   const faults = [races()]
   const { seed, plan, message } = await catchFailure(
-    simulated({ faults, corpus, save: true }, body),
+    simulated({ faults, corpus, save: true, full: true }, body),
   )
   expect(message).toMatch(/A race run with \d faults fails/)
   expect((await catchFailure(runOnce(body, { faults, seed, budget: 0 }))).plan).toEqual(plan)
@@ -81,7 +81,7 @@ test.for<[string, SimulatedOptions]>([
   ['with swarm parameters', { swarm: { unused: [1, 2] } }],
   ['with keepGoing', { keepGoing: true }],
 ])('it is found %s', { tags: 'slow' }, async ([_name, options]) => {
-  await expect(run(checkCache(declareFake), options)).rejects.toThrow('A race run')
+  await expect(run(checkCache(declareFake), options)).rejects.toThrow('other orders of calls')
 })
 
 test('it is found beside a known failure, and can be one', { tags: 'slow' }, async () => {

@@ -6,7 +6,10 @@ import { catchFailure } from '../../real-code/inline/run-once.ts'
 
 function run(options: Parameters<typeof serviceFaults>[0], body: (sim: Sim) => Promise<void>) {
   const faults = [serviceFaults(options)]
-  return simulated({ faults, seeds: 1, until: seconds(900), corpus: false, budget: 0 }, body)
+  return simulated(
+    { faults, seeds: 1, until: seconds(900), corpus: false, budget: 0, full: true },
+    body,
+  )
 }
 
 /** Sends six requests to one path. Only the fifth changes anything, and only it is retried. */

@@ -72,7 +72,7 @@ describe('with races(), among calls in sequence', () => {
       expect(shown).toBe(5)
       await buy(sim)
     })
-    expect(error.message).toContain('A systematic run with 1 fault fails.')
+    expect(error.message).toContain('Found by a search of faults at calls.')
   })
 })
 
@@ -230,7 +230,7 @@ test('check() gives real code guided runs between its plans', () => {
   const fragile = scenario({ title: 'fragile', nodes, faults: [chaos()], until: seconds(1) })
   const findFailure = (seed: number) => {
     try {
-      return check(fragile, { seed, runs: 1000, corpus: false, budget: ms(1) })
+      return check(fragile, { seed, runs: 1000, corpus: false, full: true, budget: ms(1) })
     } catch (error) {
       return (error as Error).message
     }
@@ -242,7 +242,9 @@ test('check() gives real code guided runs between its plans', () => {
 test('a failing systematic run counts all the faults from which it is shrunk', async () => {
   const faults = [serviceFaults(), lateMessages({ every: ms(20_000) })]
   const { message } = await catchFailure(
-    simulated({ faults, corpus: false }, (sim) => sim.fake('db', { async put() {} }).put()),
+    simulated({ faults, corpus: false, full: true }, (sim) =>
+      sim.fake('db', { async put() {} }).put(),
+    ),
   )
   const total = Number(/shrunk from (\d+) faults/.exec(message)![1])
   expect(message).toContain(`with 1 fault fails. Its plan also has ${total - 1} scripted or random`)

@@ -51,7 +51,7 @@ export async function demoCommand({ report, open }: DemoCommandOptions): Promise
   )
 
   printStep(4, 'Inspect every node and event in the trace viewer.')
-  printIndented(describeWrittenReport(report, problem))
+  printIndented(`Viewer: ${describeWrittenReport(report, problem)}`)
   if (open && (await openInBrowser(pathToFileURL(report).href)))
     printIndented('It opens in your browser.')
 

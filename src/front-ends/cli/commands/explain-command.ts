@@ -5,12 +5,7 @@ import {
 } from '../../../failures/recording/create-failure-record.ts'
 import { digestMessage, getOwnMessage } from '../../../failures/replay/message-summary.ts'
 import { replay } from '../../../failures/replay/replay.ts'
-import {
-  isReplacedBy,
-  locateFailure,
-  removeFailure,
-  type saveFailure,
-} from '../../../platform/corpus/corpus.ts'
+import { isReplacedBy, locateFailure, removeFailure } from '../../../platform/corpus/corpus.ts'
 import { appendHostDifferences, createFailureSource } from '../../../platform/corpus/host.ts'
 import { createReplayArgument, tokenLengthMax } from '../../../platform/corpus/replay-argument.ts'
 import { describeStaleFailure } from '../../../platform/corpus/replay-notes.ts'
@@ -26,7 +21,12 @@ import {
   parseStepNumber,
   suggestStep,
 } from '../../../platform/runner/debugger/step-request.ts'
-import { formatExplanationHints } from '../../../platform/runner/reports/budgeted-explanation.ts'
+import {
+  describeOrigin,
+  type EndingLines,
+  formatEnding,
+  formatFound,
+} from '../../../platform/runner/reports/ending-text.ts'
 import { exportFailure } from '../../../platform/runner/reports/run-export.ts'
 import { explainWithoutEndlessRuns } from '../../../platform/runner/threads/explain-task.ts'
 import { runWithFreshState } from '../../../platform/runner/threads/thread-task.ts'
@@ -46,13 +46,12 @@ import { planOf } from '../../../simulator/simulation/scenario/plan.ts'
 import { createInterruptSignal, type ExitCode, exitCodes } from '../exit-codes.ts'
 import { type ExportOptions, parseExportTarget } from '../options/export-target.ts'
 import { inRegionOfFailure } from '../options/failure-region.ts'
-import { getSeedArgs } from '../options/parameters.ts'
 import { type RunSelectionOptions, selectRun } from '../options/run-selection.ts'
 import { wrapIndented } from '../output/columns.ts'
 import { console } from '../output/console.ts'
 import { describeShrunkSeed } from '../output/explained-run.ts'
 import { ProgressLine } from '../output/progress-line.ts'
-import { requireReportName, writeReport } from '../pages/html-report.ts'
+import { requireReportName, writePage } from '../pages/html-report.ts'
 
 interface ExplainCommandOptions extends RunSelectionOptions, ExportOptions {
   readonly property?: string
@@ -155,86 +154,84 @@ async function explain(
   const record = createRecordFromExplanation(explanation, origin)
   const { property } = record
   const token = encodeTokenWithOriginal(scenario, record, tokenLengthMax)
-  const printReplayCommand = (argument = createReplayArgument(token)) => {
-    if (step !== undefined) return
-    const hint = `or with --step ${suggestStep(explanation.overview.steps)} to debug that step`
-    console.log(`\nTo see it again, ${hint}:\n  ${formatCommand('replay', argument)}`)
-  }
   const { full } = options
-  const hints = formatExplanationHints(explanation, { budget, full }, 'flags')
-  const text = [explanationText(explanation, { full }), ...hints].join('\n\n')
   const width = process.stdout.isTTY ? process.stdout.columns : Infinity
-  console.log(wrapIndented(text, width))
+  console.log(wrapIndented(explanationText(explanation, { full }), width))
+  const usedOtherSeed = explanation.instead !== null
+  const requested = seed === null ? 'the given failure' : formatRunName(seed)
+  const foundBy = describeOrigin(explanation.original.seed)
+  const alone = usedOtherSeed ? ` It shrinks better than ${requested}, which --alone explains.` : ''
+  const found = formatFound(
+    { ...foundBy, text: foundBy.text + alone },
+    { budget, full },
+    'flags',
+    explanation.minimal,
+  )
+  const ending: EndingLines = { found }
+  const printEnding = () => console.log(`\n${formatEnding(ending)}`)
   const located = { steps: explanation.overview.steps, stop: explanation.stop }
   if (step !== undefined) {
     const command = formatWithVariables({}, ['node', '--inspect-wait', ...process.argv.slice(1)])
-    console.log(`\n${describeStop(step, located, command)}`)
-    if (located.stop === undefined) return exitCodes.usage
-  }
-  const usedOtherSeed = explanation.instead !== null
-  if (usedOtherSeed) {
-    const seedArgs =
-      seed === null
-        ? [name, ...args]
-        : [...getSeedArgs({ ...file, name }, seed), '--property', property]
-    const explainCommandText = formatCommand('explain', ...seedArgs, '--alone')
-    console.log(
-      `\nTo have ${seed === null ? 'the saved failure' : formatRunName(`${seed}`)} itself explained:\n  ${explainCommandText}`,
-    )
+    ending.debug = describeStop(step, located, command)
+    if (located.stop === undefined) {
+      printEnding()
+      return exitCodes.usage
+    }
   }
   const saver = new FailureSaver(stall)
   // A failure that is shrunk once more keeps its first original.
   const firstOriginal = usedOtherSeed ? undefined : failure?.original
   const request = { shrunk: { ...record, ...(firstOriginal && { original: firstOriginal }) } }
+  const noteRefusal = (error: unknown): null => {
+    if (!(error instanceof UsageError)) throw error
+    ending.keep = `The shrunk failure is not saved: ${error.message}`
+    return null
+  }
   const shrunk =
-    step === undefined ? await saver.prepare(selected, request).catch(printRefusal) : null
-  if (shrunk !== null && corpus === false) printReplayCommand()
-  else if (shrunk !== null && corpus !== false) {
-    const original =
-      failure ??
-      createFailureRecord(scenario, planned?.plan ?? planOf(scenario, seed!), property, origin)
-    let saved: ReturnType<typeof saveFailure> | undefined
-    try {
-      saved = saver.save(selected, shrunk, (it) => unshrunk!.replace(it))
-    } finally {
-      // The shrunk run must not be lost if the corpus cannot be written.
-      printReplayCommand(saved?.path)
+    step === undefined ? await saver.prepare(selected, request).catch(noteRefusal) : null
+  let path: string | undefined
+  try {
+    if (shrunk !== null && corpus !== false) {
+      path = saver.save(selected, shrunk, (it) => unshrunk!.replace(it)).path
+      ending.keep = `commit ${path}`
+      const plan = failure?.plan ?? planned?.plan ?? planOf(scenario, seed!)
+      const original = failure ?? createFailureRecord(scenario, plan, property, origin)
+      const originalPath = locateFailure(corpus, original)
+      // After a change to the code, a saved plan may throw another error than the one it recorded.
+      const isSameError = () => {
+        if (property !== noCrash.name) return true
+        const [violation] = replay(scenario, original).run.violations
+        return violation && digestMessage(getOwnMessage(violation)) === original.messageDigest
+      }
+      if (isReplacedBy(originalPath, path) && isSameError()) {
+        removeFailure(originalPath)
+        console.log(`\nRemoved ${originalPath}, which this failure replaces.`)
+      }
+    } else if (shrunk !== null) ending.keep = 'leave out --no-corpus, and commit the file'
+    if (options.report !== undefined) {
+      // The page adds the shrunk run, and its command, from the explanation.
+      const plan = explanation.original
+      const formatOriginalCommand = () =>
+        formatCommand('replay', encodeToken(createFailureRecord(scenario, plan, property, origin)))
+      const commands = shrunk ? [formatOriginalCommand()] : []
+      const task = { file, plan, property, explanation, commands }
+      ending.viewer = await writePage(task, options.report, { scenario, stall })
     }
-    const { path, isNew } = saved
-    if (isNew) console.log(`\nSaved as ${path}, to be replayed first from now on.`)
-    const originalPath = locateFailure(corpus, original)
-    // After a change to the code, a saved plan may throw another error than the one it recorded.
-    const isSameError = () => {
-      if (property !== noCrash.name) return true
-      const [violation] = replay(scenario, original).run.violations
-      return violation && digestMessage(getOwnMessage(violation)) === original.messageDigest
+    if (exportTo !== null) {
+      const target = { ...exportTo, summary: explanation.overview }
+      console.log(`\n${await exportFailure({ file, scenario, stall }, record, target)}`)
     }
-    if (isReplacedBy(originalPath, path) && isSameError()) {
-      removeFailure(originalPath)
-      console.log(`Removed ${originalPath}, which it replaces.`)
+  } finally {
+    // The shrunk run must not be lost if a file cannot be written.
+    if (shrunk !== null) {
+      ending.replay = formatCommand('replay', path ?? createReplayArgument(token))
+      ending.debug = `add --step ${suggestStep(located.steps)} to that command`
+      ending.viewer ??= 'add --report run.html to that command'
     }
-  }
-  if (options.report !== undefined) {
-    // The page adds the shrunk run, and its command, from the explanation.
-    const plan = explanation.original
-    const formatOriginalCommand = () =>
-      formatCommand('replay', encodeToken(createFailureRecord(scenario, plan, property, origin)))
-    const commands = shrunk ? [formatOriginalCommand()] : []
-    const task = { file, plan, property, explanation, commands }
-    console.log(await writeReport(task, options.report, { scenario, stall }))
-  }
-  if (exportTo !== null) {
-    const target = { ...exportTo, summary: explanation.overview }
-    console.log(`\n${await exportFailure({ file, scenario, stall }, record, target)}`)
+    printEnding()
   }
   await saver.addSteps(createInterruptSignal())
   return exitCodes.violated
-}
-
-function printRefusal(error: unknown): null {
-  if (!(error instanceof UsageError)) throw error
-  console.log(`\nThe shrunk failure is not saved: ${error.message}`)
-  return null
 }
 
 function formatProgress({ size, faultList, trials, isAnalysing }: ShrinkProgress): string {

@@ -2,11 +2,13 @@
 // (`holds`) and those expected to fail (`violates`), and `batch` aggregates its runs.
 
 import type { ScenarioOutcome } from '../../../platform/runner/campaign/parallel-campaign.ts'
+import type { SaveResult } from '../../../platform/runner/campaign/saved-failures.ts'
+import { describeOrigin, formatEnding } from '../../../platform/runner/reports/ending-text.ts'
 import { formatCommand } from '../../../platform/shell-command.ts'
 import { type Batch, type Failure, firstFailures } from '../../../search/campaign/batch.ts'
 import { evaluateBatch } from '../../../search/campaign/batch-verdict.ts'
 import { type Decision, hasReason, type Reason } from '../../../search/campaign/verdict.ts'
-import { formatRunName } from '../../../search/runs/run-name.ts'
+import { formatRunName, parseRunName } from '../../../search/runs/run-name.ts'
 import { appendTo, sumBy } from '../../../simulator/data/collections.ts'
 import {
   formatDiagnostic,
@@ -189,28 +191,37 @@ function formatPercentage(probability: number): string {
  * it.
  * @param replayWarning the reason why the first failure does not reproduce, or `null`
  * @param describe returns the text under a failure's heading
+ * @param saved what has become of each failure
  */
 export function formatFailureReport(
   { batch, file }: ScenarioOutcome,
   replayWarning: string | null,
   describe: (failure: Failure) => string,
+  saved: readonly SaveResult[] = [],
+  isVerbose = false,
 ): string[] {
   return firstFailures(batch).flatMap((failure, index) => {
     const { seed, property, node, at, plan } = failure
+    const { path, problem } = saved[index] ?? {}
     const args = getSeedArgs(file, seed)
+    // No seed gives the plan of a search. It is in its file, and `explain` can repeat the search.
+    const explained = plan
+      ? path === undefined
+        ? args
+        : [path]
+      : [...args, '--property', property, ...getAlsoArgs(batch, failure)]
+    const ending = formatEnding({
+      found: `${describeOrigin(seed).text} To shrink and explain it: ${formatCommand('explain', ...explained)}`,
+      replay: plan ? path && formatCommand('replay', path) : formatCommand('replay', ...args),
+      keep: problem ?? (path && `commit ${path}`),
+    })
+    const run = isVerbose || parseRunName(seed) === null ? `, ${formatRunName(seed)}` : ''
     return [
       '',
-      `${formatMark('failed')} ${file.name}, ${formatRunName(seed)}: '${property}' does not hold${node === null ? '' : ` at ${node}`}, after ${formatTime(at)}`,
+      `${formatMark('failed')} ${file.name}${run}: '${property}' does not hold${node === null ? '' : ` at ${node}`}, after ${formatTime(at)}`,
       describe(failure).replace(/^/gm, '  '),
       ...(index === 0 && replayWarning !== null ? [`  ${replayWarning}`] : []),
-      // A guided run has no seed, only its own inputs (`plan`). It is replayed from its saved
-      // failure file.
-      ...(plan
-        ? []
-        : [
-            `  ${formatCommand('replay', ...args)}`,
-            `  ${formatCommand('explain', ...args, '--property', property, ...getAlsoArgs(batch, failure))}`,
-          ]),
+      ...ending.split('\n').map((line) => `  ${line}`),
     ]
   })
 }
@@ -223,13 +234,6 @@ export function formatStuckSeed({ file, runError }: ScenarioOutcome): string[] {
     `${formatMark('failed')} ${file.name}, ${formatRunName(runError.seed)} did not finish`,
     `  ${formatCommand('replay', ...getSeedArgs(file, `${runError.seed}`))}`,
   ]
-}
-
-/** Gives the command for each failure of a guided run that has no saved file to name. */
-export function formatUnsavedHint({ file, batch }: ScenarioOutcome): string[] {
-  return firstFailures(batch)
-    .filter(({ plan }) => plan)
-    .map(({ seed }) => `  ${formatCommand('explain', ...getSeedArgs(file, seed))}`)
 }
 
 /**

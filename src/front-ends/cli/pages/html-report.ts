@@ -13,7 +13,12 @@ export interface ReportOptions {
 }
 
 /** Writes a run as an HTML report. Returns the message to print. */
-export async function writeReport(
+export async function writeReport(...args: Parameters<typeof writePage>): Promise<string> {
+  return `HTML report: ${await writePage(...args)}`
+}
+
+/** Returns the URL of the page, and what it lacks. */
+export async function writePage(
   task: Omit<ReportTask, 'target'>,
   target: string,
   { scenario, stall }: ReportOptions,
@@ -28,7 +33,7 @@ export async function writeReport(
 }
 
 export function describeWrittenReport(target: string, problem: ReportResult): string {
-  const written = formatReportLink(target)
+  const written = pathToFileURL(target).href
   return problem === null ? written : `${written}\n${problem} It shows the recording only.`
 }
 

@@ -2,6 +2,7 @@ import { getActiveRegion, withRegion } from '../../../platform/corpus/region/reg
 import { passesToEndOfPlan } from '../../../platform/corpus/replay-saved.ts'
 import type { SearchOptions } from '../../../platform/corpus/token.ts'
 import { runForDebugger } from '../../../platform/runner/debugger/muting.ts'
+import type { FailureOrigin } from '../../../platform/runner/reports/ending-text.ts'
 import { matchesViolation } from '../../../real-code/inline/known/known-failures.ts'
 import { formatRunName, parseRunName } from '../../../search/runs/run-name.ts'
 import type { Run } from '../../../simulator/simulation/simulation.ts'
@@ -58,8 +59,7 @@ export class FailureHandler {
     this.deferred = new DeferredFailures(context.repeat)
   }
 
-  /** @param origin A sentence that says which run this is, for the report. */
-  requirePass(run: Run, origin: string, replayed: Replayed = {}): void {
+  requirePass(run: Run, origin: FailureOrigin, replayed: Replayed = {}): void {
     const { context, deferred } = this
     const { options, diagnostics, keptRunsMax } = context
     const { scenario } = context.inline
@@ -123,7 +123,7 @@ export class FailureHandler {
   }
 
   /** Returns the function that shrinks the failure and creates its error. */
-  private announce(run: Run, origin: string, { isSaved, keepsPlan }: Replayed): () => Error {
+  private announce(run: Run, origin: FailureOrigin, { isSaved, keepsPlan }: Replayed): () => Error {
     const { inline, files, options, outerProperty, searchOptions } = this.context
     if (inline.workload) restoreShrinks(run.plan, inline.workload)
     const lost = describeLostOperation(run.plan, inline.workload)
@@ -138,7 +138,8 @@ export class FailureHandler {
         : { seed }
     const createError = beginReport(inline, files, {
       run,
-      origin: lost === null ? origin : `${origin} It cannot be saved: ${lost}. ${impureAdvice}`,
+      origin,
+      unsavedReason: lost === null ? undefined : `It cannot be saved: ${lost}. ${impureAdvice}`,
       shouldSave: isNew && options.save !== false && readRequestedStep() === undefined,
       keepsPlan,
       offersSaving: isNew && files.hasTitle && options.corpus !== false,

@@ -4,6 +4,7 @@
 import { format } from 'node:util'
 import type { Explanation } from '../../../failures/explain/explain.ts'
 import { listSections } from '../../../failures/explain/explanation-text.ts'
+import type { FailureSummary } from '../../../failures/explain/summary/summary-text.ts'
 import { createRecordFromExplanation } from '../../../failures/recording/create-failure-record.ts'
 import { recordRun } from '../../../failures/recording/recording.ts'
 import { RunCache } from '../../../failures/shrink/run-cache.ts'
@@ -13,7 +14,7 @@ import { restrictToProperty } from '../../../failures/trials/trial-runner.ts'
 import type { SearchOptions } from '../../../platform/corpus/token.ts'
 import type { CredentialFilter } from '../../../platform/credentials/credential-filter.ts'
 import { copyError, isError } from '../../../platform/credentials/data-texts.ts'
-import { formatExplanationHints } from '../../../platform/runner/reports/budgeted-explanation.ts'
+import type { FailureOrigin } from '../../../platform/runner/reports/ending-text.ts'
 import type { TestRun } from '../../../real-code/inline/body/test-run.ts'
 import { getRunChecks } from '../../../real-code/inline/checks/run-checks.ts'
 import { readVariables } from '../../../real-code/inline/report/closure-state.ts'
@@ -28,10 +29,12 @@ import {
 import {
   type OutputLine,
   type RunSettings,
+  type RunState,
   terminationName,
   testNodeName,
 } from '../../../real-code/inline/run/run-state.ts'
 import { listUserAndPackageFrames, withDeepStacks } from '../../../real-code/inline/stack-frames.ts'
+import { describeEndlessSilence } from '../../../search/systematic/call-coverage.ts'
 import { equal } from '../../../simulator/data/equal.ts'
 import { applyLevels, formatDiagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
@@ -43,11 +46,10 @@ import type { Plan } from '../../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
 import { simulate } from '../../../simulator/simulation/simulate.ts'
 import type { Run } from '../../../simulator/simulation/simulation.ts'
-import { addHiddenValuesNote } from '../../../simulator/trace/credentials.ts'
 import { conformanceErrorName, findings } from '../../../simulator/trace/violation-text.ts'
 import type { ReportOptions } from '../../testing/failure-options.ts'
 import { FailurePublisher } from '../../testing/failure-publisher.ts'
-import { formatEnding } from '../../testing/report-ending.ts'
+import { formatReport } from '../../testing/report-ending.ts'
 import { getSuiteNotes } from '../checks/test-observations.ts'
 import type { Overrun } from '../checks/time-limit.ts'
 import { findOverrun } from '../checks/time-limit.ts'
@@ -69,8 +71,9 @@ const stepsPerScreen = 20
 /** A failing run, and how to report it. */
 interface FoundFailure {
   readonly run: Run
-  /** A sentence that says which run failed. */
-  readonly origin: string
+  readonly origin: FailureOrigin
+  /** Says why its plan does not repeat it, if it does not. */
+  readonly unsavedReason: string | undefined
   /** Whether to save it in the corpus. */
   readonly shouldSave: boolean
   /** Whether the option `save` would keep it. */
@@ -94,6 +97,11 @@ interface AnnouncedFailure extends FoundFailure {
   readonly needsCallStacks: boolean
   /** Whether the run ends with a wait that the report does not describe. */
   readonly skipsIdleWait: boolean
+}
+
+interface ShrunkFailure extends AnnouncedFailure {
+  readonly scenario: Scenario
+  readonly explanation: Explanation
 }
 
 /**
@@ -215,105 +223,124 @@ function shrinkAndReport(
 function createError(
   inline: InlineScenario,
   files: FailureFiles,
-  failure: AnnouncedFailure & { readonly scenario: Scenario; readonly explanation: Explanation },
+  failure: ShrunkFailure,
   hash: string,
 ): Error {
-  const { run, origin, shouldSave, options, outerProperty, overrun, publisher } = failure
-  const { scenario, explanation } = failure
+  const { run, origin, options, outerProperty, publisher, scenario, explanation } = failure
   const { filter } = publisher
   const { full = false } = options
-  const { property } = run.violations[0]!
   const [recording, testRun] = inline.captureRun(() => recordRun(scenario, explanation.plan))
-  const { state, control, fakes } = testRun
+  const { state } = testRun
   // A refusal is a usage error, such as real I/O. It takes precedence over the failure.
   if (inline.refusal !== null) {
     publisher.discard()
     return filter.hideInError(inline.refusal)
   }
-  const isSuite = Object(state.failure?.error).name === conformanceErrorName
   learnFromRun(testRun, filter)
-
-  const [stuckAt] = parseFrames(
-    listPendingAwaits(state).find(({ node }) => node === testNodeName)?.frame,
-  )
   const located = addMethods(testRun, scenario, explanation, full)
-  const summaryData = {
+  const overview = { ...completeOverview(inline, failure, state), steps: located.steps }
+  const explained = { ...explanation, overview }
+  const { error, frames } = createBaseError(explanation, state)
+  // A failure that is shrunk once more keeps its first original.
+  const record = { ...createRecordFromExplanation(explanation, files.source), ...files.source }
+  const page = {
+    call: files,
+    scenario,
+    explanation: explained,
+    recording,
+    name: outerProperty?.reportName ?? files.name,
+    key: outerProperty?.sharePageKey(files.identifyPage(record)),
+    userFiles: [files.testFile, findStuckFrame(state)?.path ?? []].flat(),
+    notLive: 'An inline test runs only in its test runner.',
+  }
+  const paragraphs = listParagraphs({ ...failure, explanation: explained }, testRun, error.message)
+  const publication = publisher.publish(record, page, origin, paragraphs)
+  const output = full ? state.output : selectOutput(state.output!, explanation, isOfSuite(state))
+  printOutput(output, filter)
+  const unsavedReason = failure.shouldSave && outerProperty ? unsavedNote : failure.unsavedReason
+  const message = formatReport(record, {
+    ...publication,
+    problem: publication.problem ?? unsavedReason,
+    isStorable: publication.isStorable && failure.search !== null,
+    scenario,
+    call: files,
+    options,
+    isMinimal: explanation.minimal,
+    located,
+    search: failure.search ?? {},
+    offersSaving: failure.offersSaving && options.save !== true,
+  })
+  const stack = [`${error.name}: ${message}`, ...(frames[0] ? frames : files.frames)].join('\n')
+  return Object.assign(filter.hide(error), { message, stack, seed: run.plan.seed, hash })
+}
+
+function isOfSuite({ failure }: RunState): boolean {
+  return Object(failure?.error).name === conformanceErrorName
+}
+
+/** The await at which the test's body waits, if it does. */
+function findStuckFrame(state: RunState): ReturnType<typeof parseFrames>[number] | undefined {
+  return parseFrames(listPendingAwaits(state).find(({ node }) => node === testNodeName)?.frame)[0]
+}
+
+/** Adds what only the state of an inline run shows. */
+function completeOverview(
+  inline: InlineScenario,
+  { scenario, explanation, overrun }: ShrunkFailure,
+  state: RunState,
+): FailureSummary {
+  return {
     ...explanation.overview,
-    steps: located.steps,
     introduction: [
-      ...(isSuite ? [] : (getSuiteNotes(state).describeFaults?.() ?? [])),
+      ...(isOfSuite(state) ? [] : (getSuiteNotes(state).describeFaults?.() ?? [])),
       ...describeIdleWait(state),
       ...describeLongerWait(inline, scenario, explanation, state),
       ...(explanation.overview.introduction ?? []),
     ],
-    ...(property === terminationName && {
+    ...(explanation.violation.property === terminationName && {
       headline: overrun ? 'The test runs out of time' : 'The test does not finish',
-      source: stuckAt?.location ?? null,
+      source: findStuckFrame(state)?.location ?? null,
     }),
   }
-  const thrown = property === noCrash.name ? state.failure : null
-  const { violation } = explanation
-  const opening = property === terminationName ? violation.message.split('\n')[0] : ''
+}
+
+/** Returns the error that the user's code threw, or else one for the violation, and its frames. */
+function createBaseError(
+  { violation }: Explanation,
+  state: RunState,
+): { error: Error; frames: (string | undefined)[] } {
+  if (violation.property === terminationName) {
+    const frames = listPendingAwaits(state).map(({ frame }) => frame)
+    return { error: new Error(violation.message.split('\n')[0]), frames }
+  }
+  const thrown = violation.property === noCrash.name ? state.failure : null
   const error = thrown
     ? toError(thrown.error)
-    : Object.assign(new Error(opening), { stack: violation.stack ?? '' })
-  // An error's own message comes first, for the test runner, so the summary does not repeat it.
-  const overview = { ...summaryData, ...(error.message !== '' && { message: '' }) }
-  const evidence = thrown === null ? explanation.evidence : []
-  const [summary, ...details] = listSections({ ...explanation, overview, evidence }, full)
-  const frames =
-    property === terminationName
-      ? listPendingAwaits(state).map(({ frame }) => frame)
-      : listUserAndPackageFrames(error).slice(0, printedFramesMax)
-  const { failingTrials } = failure
-  const faultList =
-    (failingTrials !== undefined || getRunChecks(state).knownFailures.size > 0) &&
-    describeFailingFaults(failingTrials ?? [], control.faultLog.entries)
-  // A failure that is shrunk once more keeps its first original.
-  const record = { ...createRecordFromExplanation(explanation, files.source), ...files.source }
-  const pageKey = `${files.reportKey} ${record.property} ${record.plan.seed} ${record.hash}`
-  const page = {
-    scenario,
-    explanation: { ...explanation, overview: summaryData },
-    recording,
-    name: outerProperty?.reportName ?? files.name,
-    key: outerProperty?.sharePageKey(pageKey) ?? pageKey,
-    userFiles: [files.testFile, ...(stuckAt ? [stuckAt.path] : [])],
-    notLive: 'An inline test runs only in its test runner.',
-  }
-  const prose = [
-    error.message,
-    overrun?.advice ?? '',
-    summary!,
-    origin,
-    ...details,
-    faultList || '',
-  ]
-  const { paragraphs, ...publication } = publisher.publish(record, page, prose)
-  printOutput(full ? state.output : selectOutput(state.output!, explanation, isSuite), filter)
-  const notes = [
-    ...filter.hide([...describeLikelyCauses(scenario, run), ...fakes.usage.advice]),
-    ...formatExplanationHints(explanation, options, 'options'),
-    ...(shouldSave && outerProperty ? [unsavedNote] : []),
-    formatEnding(record, {
-      ...publication,
-      isStorable: publication.isStorable && failure.search !== null,
-      scenario,
-      call: files,
-      located,
-      search: failure.search ?? {},
-      offersSaving: failure.offersSaving && options.save !== true,
-    }),
-  ]
+    : Object.assign(new Error(''), { stack: violation.stack ?? '' })
+  return { error, frames: listUserAndPackageFrames(error).slice(0, printedFramesMax) }
+}
+
+/** @param opening The error's own message, which comes first, for the test runner. */
+function listParagraphs(
+  { run, scenario, explanation, options, overrun, failingTrials }: ShrunkFailure,
+  { state, control, fakes }: TestRun,
+  opening: string,
+): string[] {
+  const overview = { ...explanation.overview, ...(opening !== '' && { message: '' }) }
+  const isThrown = explanation.violation.property === noCrash.name && state.failure !== null
+  const evidence = isThrown ? [] : explanation.evidence
+  const listsFaults = failingTrials !== undefined || getRunChecks(state).knownFailures.size > 0
   const finding = findings.get(Object(state.failure?.error))
   const isRepeated = finding !== undefined && overview.steps.length > stepsPerScreen
-  const recap =
-    isRepeated && filter.hide(`In short, '${finding.property}' is violated.\n${finding.text}`)
-  const message = addHiddenValuesNote(
-    [...paragraphs, notes.join('\n'), recap].filter(Boolean).join('\n\n'),
-  )
-  const stack = [`${error.name}: ${message}`, ...frames].join('\n')
-  return Object.assign(filter.hide(error), { message, stack, seed: run.plan.seed, hash })
+  return [
+    opening,
+    overrun?.advice,
+    ...listSections({ ...explanation, overview, evidence }, options.full ?? false),
+    listsFaults && describeFailingFaults(failingTrials ?? [], control.faultLog.entries),
+    ...describeEndlessSilence(run.plan),
+    [...describeLikelyCauses(scenario, run), ...fakes.usage.advice].join('\n'),
+    isRepeated && `In short, '${finding.property}' is violated.\n${finding.text}`,
+  ].map((paragraph) => paragraph || '')
 }
 
 /** These warnings must reach reporters that show only the error. */

@@ -67,11 +67,6 @@ export class FailureFiles extends TestCall {
     return selected
   }
 
-  /** Tells apart the HTML reports of tests with equal names. */
-  get reportKey(): string {
-    return this.sameTitle ? `${this.testFile} ${this.sameTitle.position}` : this.testFile
-  }
-
   override get source(): CallSource {
     return { ...super.source, ...(this.testTitle !== undefined && { testTitle: this.testTitle }) }
   }

@@ -3,7 +3,7 @@
 
 import { isShrunkPlan } from '../../../failures/replay/failure-record.ts'
 import { appendHostDifferences } from '../../../platform/corpus/host.ts'
-import { formatFailureName, type NamedFailure } from '../../../platform/corpus/named-replay.ts'
+import type { NamedFailure } from '../../../platform/corpus/named-replay.ts'
 import { type Region, withRegion } from '../../../platform/corpus/region/region.ts'
 import {
   describeStaleFailure,
@@ -14,12 +14,13 @@ import {
   isTentative,
   replaySavedFailures,
 } from '../../../platform/corpus/replay-selected.ts'
+import { muteBreakpoints } from '../../../platform/runner/debugger/muting.ts'
 import { testNodeName } from '../../../real-code/inline/run/run-state.ts'
 import type { RunSequence } from '../../../search/runs/run-sequence.ts'
 import type { DiagnosticSet } from '../../../simulator/kernel/diagnostics.ts'
 import type { Plan } from '../../../simulator/simulation/scenario/plan.ts'
 import type { Run } from '../../../simulator/simulation/simulation.ts'
-import { unmuteForEndlessLoop } from '../debugged-test.ts'
+import { describeSavedOrigin } from '../../testing/report-ending.ts'
 import type { InlineScenario } from '../inline-scenario.ts'
 import type { FailureHandler } from '../report/failure-handler.ts'
 import type { FailureFiles } from './failure-files.ts'
@@ -65,7 +66,8 @@ export function* runReplayStage(
         ...listOrphansForTest(files),
       ]
   const saved = listed.flatMap((it) => dropLostOperations(it, stage))
-  for (const it of saved) if (!isTentative(it)) unmuteForEndlessLoop(it.failure)
+  // A muted run cannot end an endless loop of promises.
+  if (saved.some((it) => !isTentative(it) && it.failure.isEndlessLoop)) muteBreakpoints(false)
   // A token from a log becomes a file, which can be committed with the fix.
   const isSaved = !files.ownsRequest || selected?.path !== undefined
   let selectedRun: SelectedRun | null = null
@@ -85,7 +87,7 @@ export function* runReplayStage(
       run.verdict === 'violated' &&
       replayed.selected.path !== undefined &&
       describeOutdatedOperations(inline, { path, failure }, run.plan)
-    const origin = [formatOrigin(replayed.selected), note, outdated].filter(Boolean).join(' ')
+    const origin = describeSavedOrigin(replayed.selected, note, outdated)
     // A report may have advised a budget for a smaller counterexample.
     const keepsPlan = isShrunkPlan(failure, run.plan) && (selected !== null || !hasBudget)
     withRegion(region, () => failures.requirePass(run, origin, { isSaved, keepsPlan }))
@@ -93,17 +95,6 @@ export function* runReplayStage(
     yield
   }
   return selectedRun
-}
-
-/** Returns the sentence that introduces the report of a failure that recurs. */
-function formatOrigin(saved: FailureToReplay): string {
-  if (saved.path === undefined) return 'The given token fails.'
-  const name = formatFailureName(saved)
-  if (!isTentative(saved)) return `The ${name} still fails.`
-  // A computed title may belong to a call that has not run yet.
-  return saved.failure.testTitle === undefined
-    ? `The ${name}, which was saved under another title or path, fails in this test.`
-    : `The ${name}, whose test has been renamed, moved or deleted, fails in this test.`
 }
 
 /** Returns the part of a saved failure whose operations can still be generated, if any. */

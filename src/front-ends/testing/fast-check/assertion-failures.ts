@@ -3,8 +3,9 @@ import {
   type ExplainedAssertion,
   explainAssertion,
 } from '../../../failures/explain/explain-assertion.ts'
+import { formatInputs, listSections } from '../../../failures/explain/explanation-text.ts'
 import { formatSummaryBody } from '../../../failures/explain/summary/summary-text.ts'
-import { formatScript } from '../../../failures/plans/script.ts'
+import { listScriptLines } from '../../../failures/plans/script.ts'
 import { type FailureRecord, failureFormat } from '../../../failures/replay/failure-record.ts'
 import { summarizeMessage } from '../../../failures/replay/message-summary.ts'
 import { fitsScenario } from '../../../failures/replay/original-plan.ts'
@@ -13,6 +14,7 @@ import { withRegion } from '../../../platform/corpus/region/region.ts'
 import { replaySavedFailures } from '../../../platform/corpus/replay-selected.ts'
 import { locateSteps } from '../../../platform/runner/debugger/step-methods.ts'
 import { createSourceLocator } from '../../../platform/runner/loader/function-locations.ts'
+import type { FailureOrigin } from '../../../platform/runner/reports/ending-text.ts'
 import { escapeForTerminal } from '../../../simulator/data/format.ts'
 import type { Diagnostic } from '../../../simulator/kernel/diagnostics.ts'
 import { getErrorMessage } from '../../../simulator/kernel/errors.ts'
@@ -22,12 +24,10 @@ import type { Scenario } from '../../../simulator/simulation/scenario/scenario.t
 import { contradictsFixedParameters } from '../../../simulator/simulation/scenario/swarm.ts'
 import { simulate } from '../../../simulator/simulation/simulate.ts'
 import type { Run } from '../../../simulator/simulation/simulation.ts'
-import { addHiddenValuesNote } from '../../../simulator/trace/credentials.ts'
 import { selectSavedFailures } from '../corpus-selection.ts'
 import { FailurePublisher } from '../failure-publisher.ts'
 import { reportDiagnostics } from '../report-diagnostics.ts'
-import { formatEnding } from '../report-ending.ts'
-import { formatSavedOrigin } from '../saved-plans.ts'
+import { describeSavedOrigin, formatReport } from '../report-ending.ts'
 import { getTokenCorpus } from '../scenario-test.ts'
 import { readRequestedStep } from '../step-debugging.ts'
 import type { AssertionOwner } from './assertion-owner.ts'
@@ -38,7 +38,7 @@ import { describeOutdatedOperations } from './search-scope.ts'
 export function announceAssertionFailure(
   context: CheckContext,
   plan: Plan,
-  { cause, found, folder }: { cause: unknown; found: string; folder: string | undefined },
+  { cause, found, folder }: { cause: unknown; found: FailureOrigin; folder: string | undefined },
 ): FailurePublisher {
   const { scenario, options } = context
   const fails = (each: Plan) => findFailure(context, each) !== null
@@ -56,7 +56,7 @@ export function announceAssertionFailure(
 export function explainAssertionFailure(
   context: CheckContext,
   { counterexample, errorInstance: cause }: PlanResults,
-  found: string,
+  found: FailureOrigin,
   publisher: FailurePublisher,
 ): Error {
   const record = createFailureRecord(context, counterexample![0], cause)
@@ -94,11 +94,9 @@ export function replayAssertionFailures(context: CheckContext): void {
       notes.push(describeOrphan(path!, failure, owner!))
       continue
     }
-    const found = [
-      formatSavedOrigin(path),
-      ...(note === null ? [] : [note]),
-      ...(path === undefined ? [] : describeOutdatedOperations(options.plan, failure.plan, path)),
-    ].join(' ')
+    const outdated =
+      path === undefined ? [] : describeOutdatedOperations(options.plan, failure.plan, path)
+    const found = describeSavedOrigin(selected, note, ...outdated)
     const { plan } = result.run
     throw withRegion(region, () => {
       const folder = getTokenCorpus(call)
@@ -146,7 +144,7 @@ function createAssertionError(
   { scenario, call, options, owner }: CheckContext,
   publisher: FailurePublisher,
   record: FailureRecord,
-  { cause, found, isSaved }: { cause: unknown; found: string; isSaved?: boolean },
+  { cause, found, isSaved }: { cause: unknown; found: FailureOrigin; isSaved?: boolean },
 ): Error {
   const { filter } = publisher
   const page = filter.collect(() => explain(scenario, record.plan, cause))
@@ -155,25 +153,26 @@ function createAssertionError(
   const located = locateSteps(scenario, record.plan, summary?.steps ?? [], {
     step: readRequestedStep(),
   })
-  const { paragraphs, ...publication } = publisher.publish(record, page, [
+  const publication = publisher.publish(record, page && { ...page, call }, found, [
     [
       `✗ The assertion fails: ${getErrorMessage(cause)}`,
       ...(summary ? formatSummaryBody(summary) : []),
     ].join('\n'),
-    found,
-    ['The script:', ...formatScript(scenario, record.plan).map((line) => `  ${line}`)].join('\n'),
+    ...(options.full && page
+      ? listSections(page.explanation, true).slice(1)
+      : [formatInputs(listScriptLines(scenario, record.plan))]),
   ])
-  const ending = formatEnding(record, {
+  const report = formatReport(record, {
     ...publication,
     scenario,
     call,
+    options,
+    isMinimal: true,
     located,
     search: { seed: options.seed },
     offersSaving: call.offersSaving && owner !== undefined && !isSaved,
   })
-  return new Error(addHiddenValuesNote([...paragraphs, ending].join('\n\n')), {
-    cause: filter.hide(cause),
-  })
+  return call.createError(report, { cause: filter.hide(cause) })
 }
 
 function explain(scenario: Scenario, plan: Plan, cause: unknown): ExplainedAssertion | null {

@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto'
 import * as fc from 'fast-check'
 import { findCallerFile } from '../../../platform/caller-file.ts'
 import { describeRunningTest } from '../../../platform/corpus/current-test.ts'
+import { describeOrigin, type FailureOrigin } from '../../../platform/runner/reports/ending-text.ts'
 import { Campaign, listSeeds } from '../../../search/campaign/campaign.ts'
 import { leaveLateRunUndecided } from '../../../search/campaign/long-runs.ts'
 import { searchPolicies } from '../../../search/campaign/searches.ts'
@@ -38,7 +39,7 @@ import { printDiagnostics } from '../report-diagnostics.ts'
 import { ScenarioCall } from '../scenario-call.ts'
 import { testSavedFailures } from '../scenario-test.ts'
 import { watchForStalls } from '../stall-notice.ts'
-import { muteUntilRequestedStep, noteUnusedStep } from '../step-debugging.ts'
+import { muteIfReplaying, noteUnusedStep } from '../step-debugging.ts'
 import {
   announceAssertionFailure,
   explainAssertionFailure,
@@ -94,7 +95,7 @@ function checkPlans(
   is.satisfying('a scenario', isScenario)(scenario, 'the first argument of check()')
   const { assert } = checkOptions(options, 'check()')
   watchForStalls()
-  muteUntilRequestedStep()
+  muteIfReplaying()
   const chosenRuns = options.runs ?? fc.readConfigureGlobal().numRuns
   const runs = checkRuns(chosenRuns ?? defaultRuns, 'fc.configureGlobal({ numRuns })')
   const property =
@@ -239,8 +240,9 @@ function requirePassingSearch(context: CheckContext): void {
     seeds === 0
       ? describeSystematicFailure(plan)
       : `All ${seeds} plans pass, but ${formatRunName(plan.seed)}, which followed them, fails.`
-  const publisher = announce(context, plan, summary)
-  throw explainViolation(context, plan, summary, publisher) ?? new Error(summary)
+  const found = describeOrigin(plan.seed, summary)
+  const publisher = announce(context, plan, found)
+  throw explainViolation(context, plan, found, publisher) ?? context.call.createError(summary)
 }
 
 /** For a pass with the default number of plans: says if the scenario declares more seeds. */
@@ -263,7 +265,7 @@ function replayCorpus(context: CheckContext, varied: Swarm): void {
   const outcome = testSavedFailures({ ...context, scenario }, failsTest, (plan, path) =>
     describeOutdatedOperations(context.options.plan, plan, path),
   )
-  if (outcome !== null) throw new Error(outcome.text(plainPalette))
+  if (outcome !== null) throw context.call.createError(outcome.text(plainPalette))
   if (context.owner || context.call.request?.failure.failsAssertion)
     replayAssertionFailures({ ...context, scenario })
 }
@@ -291,7 +293,7 @@ function isExpectedOutcome(scenario: Scenario, run: Run): boolean {
 function announce(
   context: CheckContext,
   plan: Plan,
-  found: string,
+  found: FailureOrigin,
   thrown?: unknown,
 ): FailurePublisher {
   const folder = context.call.corpus
@@ -301,7 +303,11 @@ function announce(
     : announcePlan(failing, folder)
 }
 
-function findViolation(context: CheckContext, plan: Plan, found: string): FailingPlan | null {
+function findViolation(
+  context: CheckContext,
+  plan: Plan,
+  found: FailureOrigin,
+): FailingPlan | null {
   const { scenario, options } = context
   const run = simulate(scenario, { plan })
   const property = findUnexpectedViolation(scenario, run) ?? run.violations[0]?.property
@@ -322,7 +328,7 @@ function findViolation(context: CheckContext, plan: Plan, found: string): Failin
 function explainViolation(
   context: CheckContext,
   plan: Plan,
-  found: string,
+  found: FailureOrigin,
   publisher: FailurePublisher,
   thrown?: unknown,
 ): Error | null {
@@ -332,7 +338,7 @@ function explainViolation(
   if (!fails(context, record.plan)) return null
   const explanation = text()
   const assertionMessage = thrown === undefined ? null : getAssertionMessage(thrown)
-  return new Error(
+  return context.call.createError(
     assertionMessage === null
       ? explanation
       : addHiddenValuesNote(
@@ -344,7 +350,7 @@ function explainViolation(
 function describeFailingPlan(
   { numRuns, seed }: PlanResults,
   { runs, path }: CheckContext['options'],
-): string {
-  const prefix = path === undefined ? `Plan ${numRuns} of ${runs} fails` : 'The plan fails again'
-  return `${prefix}, with seed ${seed}.`
+): FailureOrigin {
+  const details = path === undefined ? `Plan ${numRuns} of ${runs} fails.` : 'The plan fails again.'
+  return describeOrigin(seed, details)
 }

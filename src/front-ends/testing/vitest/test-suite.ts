@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { runQuietly } from '../../../platform/runner/campaign/quiet-runs.ts'
+import { captureStack } from '../../../real-code/inline/stack-frames.ts'
 import { type Batch, mergeBatches } from '../../../search/campaign/batch.ts'
 import { listSeeds } from '../../../search/campaign/campaign.ts'
 import {
@@ -101,6 +102,8 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
   })
   const shares = searches.includes('contested') ? getBudgetShares(suite) : null
   const passedProfiles = new Map<unknown, Batch>()
+  // Its tests have no frame in the user's file.
+  const stack = captureStack()
   describe(suite.title, () => {
     if (profiles.length === 0)
       it('upholds its properties', noTimeout, () => {
@@ -149,7 +152,7 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
 
   function createCall(variant: Scenario): ScenarioCall {
     const testFile = expect.getState().testPath
-    return new ScenarioCall(suite, options, { kind: 'seeds', testFile, variant })
+    return new ScenarioCall(suite, options, { kind: 'seeds', testFile, variant, stack })
   }
 
   function check(
@@ -159,7 +162,7 @@ export function testSuite(suite: Scenario, options: TestSuiteOptions = {}): void
     firstGuidedRun: number | null = 1,
   ): Batch | undefined {
     const { verdict, batch, text } = runCampaign(call, seedCount, extent, firstGuidedRun)
-    if (verdict !== 'passed') throw new Error(runQuietly(() => text(plainPalette)).result)
+    if (verdict !== 'passed') throw call.createError(runQuietly(() => text(plainPalette)).result)
     return batch
   }
 

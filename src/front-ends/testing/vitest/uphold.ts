@@ -12,6 +12,7 @@ import { expandToken } from '../../../platform/corpus/token-original.ts'
 import { CredentialFilter } from '../../../platform/credentials/credential-filter.ts'
 import { runQuietly } from '../../../platform/runner/campaign/quiet-runs.ts'
 import { runForDebugger, whileMuted } from '../../../platform/runner/debugger/muting.ts'
+import type { FailureOrigin } from '../../../platform/runner/reports/ending-text.ts'
 import { listRunDiagnostics } from '../../../search/campaign/batch-diagnostics.ts'
 import { listSeeds } from '../../../search/campaign/campaign.ts'
 import { formatSeedCount } from '../../../search/campaign/reason-text.ts'
@@ -46,6 +47,7 @@ import {
   withOnlyProperty,
 } from '../property-under-test.ts'
 import { reportDiagnostics } from '../report-diagnostics.ts'
+import { describeSavedOrigin } from '../report-ending.ts'
 import { formatUndecided } from '../saved-plans.ts'
 import { ScenarioCall } from '../scenario-call.ts'
 import { type ScenarioTest, testScenario } from '../scenario-test.ts'
@@ -270,7 +272,7 @@ function checkSaved(
         scenario: checked,
         plan: run.plan,
         property: run.violations[0]!.property,
-        found: `It is a failure that was saved before.${note === null ? '' : ` ${note}`}`,
+        found: describeSavedOrigin(selected, note),
         call: createRunCall(state, scenario, property, options),
       }
       const explain = () => explainFailure(failing, options).text(getPalette(state))
@@ -292,7 +294,7 @@ function checkScenario(
   const kind = state.isNot ? 'negated' : 'seeds'
   const call = new ScenarioCall(scenario, options, { kind, testFile: state.testPath, property })
   const test: ScenarioTest = { scenario: call.scenario, call, options }
-  const announce = (plan: Plan, name: string, found: string) =>
+  const announce = (plan: Plan, name: string, found: FailureOrigin) =>
     announcePlan({ ...test, plan, property: name, found })
   const { verdict, violated, text } = testScenario(test, {
     seeds: listSeeds(first, last),

@@ -11,7 +11,6 @@ import {
   isUnexpectedFailure,
   type SavedOutcome,
 } from '../../corpus/saved-outcome.ts'
-import { formatCommand } from '../../shell-command.ts'
 import type { LoadedScenario } from '../loader/scenario-loader.ts'
 import { runWithFreshState } from '../threads/thread-task.ts'
 import type { CorpusEntry, CorpusTask } from '../workers/corpus-worker.ts'
@@ -95,28 +94,29 @@ interface SaveOptions {
   readonly needsNewThread: boolean
 }
 
-/** Saves a failure unless a saved one already reproduces it. Returns the lines to print. */
+/** The file of a failure, or else why it has none. A failure that is known has neither. */
+export interface SaveResult {
+  readonly path?: string
+  readonly isNew?: boolean
+  readonly problem?: string
+}
+
+/** Saves a failure unless a saved one already reproduces it. */
 export async function saveIfNew(
   loaded: LoadedScenario,
   failure: Failure,
   { saver, folder, replayed, needsNewThread }: SaveOptions,
-): Promise<string[]> {
+): Promise<SaveResult> {
   const { name } = loaded.file
-  if (isKnown(replayed, name, failure)) return []
+  if (isKnown(replayed, name, failure)) return {}
   // A failure has its own plan (the run's inputs) only if no seed reproduces it.
   const { seed, property, plan } = failure
   const found = { seed, property, ...(plan && { plan }) }
   try {
     const record = await saver.prepare(loaded, { found }, needsNewThread)
-    const { path, isNew } = saver.save(loaded, record, folder)
-    const commands = plan
-      ? ['replay', 'explain'].map((command) => `  ${formatCommand(command, path)}`)
-      : []
-    return isNew
-      ? ['', `Saved as ${path}, to be replayed first from now on.`, ...commands]
-      : commands
+    return saver.save(loaded, record, folder)
   } catch (error) {
     if (!(error instanceof UsageError)) throw error
-    return [`${formatRunSubject(seed)} of ${name} is not saved: ${error.message}`]
+    return { problem: `${formatRunSubject(seed)} of ${name} is not saved: ${error.message}` }
   }
 }

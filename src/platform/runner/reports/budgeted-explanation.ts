@@ -151,21 +151,3 @@ export function createDefaultLimit(
     return spent >= (runs < runsMin ? overdraft : 1) * work
   }
 }
-
-/** Says how to get more than the explanation shows, with flags or with a test's options. */
-export function formatExplanationHints(
-  { minimal }: Pick<Explanation, 'minimal'>,
-  { budget = 0, full }: { readonly budget?: Micros | undefined; readonly full?: boolean },
-  syntax: 'flags' | 'options',
-): string[] {
-  const seconds = Math.max(60, 3 * Math.ceil(budget / 1e6))
-  const [fullOption, budgetOption] =
-    syntax === 'flags'
-      ? ['--full', `--budget ${seconds}s`]
-      : ['{ full: true }', `{ budget: seconds(${seconds}) }`]
-  const hints = [
-    ...(full ? [] : [`To show the whole timeline: ${fullOption}.`]),
-    ...(minimal ? [] : [`With more time it may get smaller: ${budgetOption}.`]),
-  ]
-  return hints.length === 0 ? [] : [hints.join('\n')]
-}

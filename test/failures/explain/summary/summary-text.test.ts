@@ -53,7 +53,7 @@ describe('a report on real code is short and has its cause', { tags: 'slow' }, (
   /** The size leaves out indentation, and the last lines with the token and the page's path. */
   async function getReport(options: SimulatedOptions, body: (sim: Sim) => Promise<void>) {
     const { message } = await catchFailure(simulated({ corpus: false, ...options }, body))
-    const report = /✗.*To show the whole[^\n]*/s.exec(message)![0]
+    const report = /✗.*for every event[^\n]*/s.exec(message)![0]
     return { text: unwrap(report), size: report.replace(/^ +/gm, '').length }
   }
 

@@ -64,13 +64,11 @@ describe('the corpus', () => {
   }, async () => {
     const first = await command.run(['run', 'lock.ts', '--seeds', '5'])
     expect(first.code).toBe(1)
-    expect(first.out).toMatch(
-      /Saved as corpus\/lock\/mutual-exclusion-\w{8}\.json, to be replayed first/,
-    )
+    expect(first.out).toMatch(/Keep: +commit corpus\/lock\/mutual-exclusion-\w{8}\.json/)
     const [long] = files()
 
     const explained = await command.run(['explain', 'lock.ts', '--seed', '1'])
-    expect(explained.out).toContain(`Removed corpus/${long}, which it replaces.`)
+    expect(explained.out).toContain(`Removed corpus/${long}, which this failure replaces.`)
     const [short] = files()
     expect(files()).toHaveLength(1)
     expect(short).not.toBe(long)
@@ -124,14 +122,14 @@ describe('the corpus', () => {
     write('TypeError')
     const corpus = ['--corpus', 'thrown']
     const { out } = await command.run(['run', 'throws.ts', '--seeds', '1', ...corpus])
-    const path = /Saved as (\S+\.json)/.exec(out)![1]!
+    const path = /commit (\S+\.json)/.exec(out)![1]!
     write('RangeError')
     const other = await command.run(['explain', path, ...corpus])
     expect(other.out).toContain('Uncaught RangeError')
     expect(existsSync(join(command.folder, path))).toBe(true)
     write('TypeError')
     const same = await command.run(['explain', path, ...corpus])
-    expect(same.out).toContain(`Removed ${path}, which it replaces.`)
+    expect(same.out).toContain(`Removed ${path}, which this failure replaces.`)
     const digests = readCorpus(join(command.folder, 'thrown')).saved.map(
       ({ failure }) => failure.messageDigest,
     )
@@ -251,7 +249,7 @@ it('commands say whether a saved failure recurs, holds or is stale', { tags: 'sl
     command.write('store.js', createStore(edit))
     return command.run(args)
   }
-  const [, path] = /Saved as (\S+),/.exec((await runWith({}, 'run', 'store.js')).out)
+  const [, path] = /commit (\S+)/.exec((await runWith({}, 'run', 'store.js')).out)
   expect((await runWith({ warmUp: 400 }, 'replay', path)).out).toContain('near this run')
   expect((await runWith({ warmUp: 400 }, 'corpus', 'list')).out).toContain('still fails')
   expect((await runWith({ warmUp: 400 }, 'explain', path, '--no-corpus')).out).toContain(

@@ -343,10 +343,10 @@ describe('lightcone explain', () => {
   it('explains the failure in a token', { tags: 'slow' }, async () => {
     const { code, out } = await command.run(['explain', token])
     expect(code).toBe(1)
-    expect(out).toContain('! fault#1: at 20 ms crash n2 for 1 ms\n')
+    expect(out).toContain('needs 1 fault: at 20 ms crash n2 for 1 ms.')
     // The saved file's name replaces the token.
     expect(out).not.toContain('lc1_')
-    const [, path] = /To see it again.*:\n {2}npx lightcone replay (corpus\S+)/.exec(out)!
+    const [, path] = /Replay: npx lightcone replay (corpus\S+)/.exec(out)!
     expect((await command.run(['replay', path!])).out).toContain('balls are counted')
   })
 

@@ -113,7 +113,7 @@ describe('lightcone verify', () => {
     expect(code).toBe(1)
     expect(out).toMatch(/✗ odd\/broken {2}violated 'below 2'/)
     expect(out).toMatch(/'below 2' is violated after 4 steps\n\n✗ below 2 .*: 2 reached/)
-    expect(out).toMatch(/Counterexample \(shrunk from/)
+    expect(out).toMatch(/^ +1\. /m)
     const [, token] = /npx lightcone replay (\S+)/.exec(out)!
     const replay = await command.run(['replay', token!])
     expect(replay.out).toMatch(/below 2/)

@@ -22,11 +22,12 @@ function getExplainCommand(seeds: number) {
     complete: true,
     novelty: null,
   }
-  return formatFailureReport(outcome, null, () => '').at(-1)
+  return formatFailureReport(outcome, null, () => '').at(-2)
 }
 
 it('passes other failing seeds to explain if failures are rare', () => {
-  const command = '  npx lightcone explain boots --seed 12 --property "few boots"'
+  const command =
+    '  Found with seed 12. To shrink and explain it: npx lightcone explain boots --seed 12 --property "few boots"'
   expect(getExplainCommand(1_000)).toBe(`${command} --also "350,720"`)
   expect(getExplainCommand(100)).toBe(command)
 })

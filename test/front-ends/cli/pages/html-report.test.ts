@@ -86,7 +86,7 @@ describe('--report', () => {
     const { out } = await command.run(['run', '--seeds', '30', '--no-corpus'])
     const [, seed] = /seed (\d+): 'few ticks' does not hold/.exec(out)!
     const explained = await command.run(['explain', 'clock', '--seed', seed!])
-    const [, path] = /Saved as (\S+\.json)/.exec(explained.out)!
+    const [, path] = /commit (\S+\.json)/.exec(explained.out)!
     const saved = JSON.parse(readFileSync(join(command.folder, path!), 'utf8'))
     // Shrinking would remove this fault.
     saved.plan.faults = [{ at: 0, fault: { type: 'pause', node: 'n1', lasts: 1 } }]

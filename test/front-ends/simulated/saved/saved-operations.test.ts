@@ -13,14 +13,14 @@ const objects = fc.constantFrom({ a: 1 }, { b: 2 })
 const records = (key) => fc.array(fc.record({ [key]: digits }))
 
 it.each([
-  ['the same', fc.array(digits), fc.array(digits), /still fails\.\n/],
-  ['wider', fc.array(digits), fc.array(fc.nat(99)), /still fails\.\n/],
+  ['the same', fc.array(digits), fc.array(digits), /still fails\. Add /],
+  ['wider', fc.array(digits), fc.array(fc.nat(99)), /still fails\. Add /],
   ['narrower', fc.array(digits), fc.array(fc.integer({ min: 1, max: 9 })), gone],
   ['filtered', fc.array(digits), fc.array(digits.filter((it) => it > 0)), gone],
   ['renamed', records('amount'), records('cents'), gone],
   ['mapped', fc.array(digits), fc.array(digits.map((it) => it + 1)), changed],
   ['unable to recognize copies', fc.array(objects), fc.array(objects), unknown],
-  ['the same function', () => [0], () => [0], /still fails\.\n/],
+  ['the same function', () => [0], () => [0], /still fails\. Add /],
   ['another function', () => [0], () => [1], changed],
 ])(
   'the report of a saved failure whose arbitrary is %s',

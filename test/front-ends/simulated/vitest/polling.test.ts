@@ -36,7 +36,7 @@ describe.each<[string, Poll, RegExp]>([
   it('has its failure in a systematic run shrunk and located', { tags: 'slow' }, async () => {
     const options = { seeds: 2, corpus: false, faults: [serviceFaults({ kinds: ['drop'] })] }
     const failure = await catchFailure(
-      simulated(options, async (sim) => {
+      simulated({ ...options, full: true }, async (sim) => {
         let count = 0
         sim.node('store', (node) => node.onMessage(() => ++count))
         await sim.call('store', { type: 'add' }, ms(100)).catch(() => {})

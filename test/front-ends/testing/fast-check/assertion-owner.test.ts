@@ -58,7 +58,7 @@ describe('the plan of an assert function', { tags: 'slow' }, () => {
     const { stderr } = project.runTests()
     const [{ assertionResults }] = JSON.parse(String(project.read('report.json'))).testResults
     const results: { title: string; failureMessages: string[] }[] = assertionResults
-    const failing = results.filter((it) => it.failureMessages.join().includes('saved before'))
+    const failing = results.filter((it) => it.failureMessages.join().includes('The saved failure'))
     return { titles: failing.map(({ title }) => title), stderr }
   }
 

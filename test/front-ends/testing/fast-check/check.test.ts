@@ -55,7 +55,7 @@ describe('check', () => {
       check(lock, { seed: 1, path: '0', assert: (run) => run.violations.length === 0 }),
     )
     expect(byRun).toMatch(
-      /^✗ mutual exclusion is violated at c\d after [\s\S]*\n\nThe plan fails again, with seed 1/,
+      /^✗ mutual exclusion is violated at c\d after [\s\S]*\n\nFound with seed 1\./,
     )
   })
 
@@ -81,7 +81,7 @@ describe('check', () => {
       check(persistentLock, { seed: 1, runs: 100, assert, file: 'lock' }),
     )
     expect(withoutTokens(text)).toMatch(
-      /^✗ The assertion fails: too many crashes\n(?:[ !] .*\n)+\nPlan \d+ of 100 fails[^\n]*\n\nThe script:\n {2}nodes server c1 c2\n[^\n]*\n( {2}fault#\d: at [^\n]* crash server for [^\n]*\n){3}\nReplay: …\nDebug: .*\nKeep: .*\nViewer: …$/,
+      /^✗ The assertion fails: too many crashes\n(?:[ !] .*\n)+\nInputs of this run:\n( {2}fault#\d: at [^\n]* crash server for [^\n]*\n){3}\nFound with seed 1\. .*\nReplay: …\nDebug: .*\nKeep: .*\nViewer: …$/,
     )
     expect(text.match(/^! +\d+\. .* server crashes/gm)).toHaveLength(3)
     const { plan, hash, failsAssertion } = parseToken(/lc1_\S+/.exec(text)![0])
@@ -181,7 +181,7 @@ describe('the corpus', () => {
     const again = messageOf(() =>
       check(lock, { runs: 1, corpus, file: 'lock', assert: mutualExclusion }),
     )
-    expect(again).toContain(`It is a failure that was saved before, as ${path}.`)
+    expect(again).toContain(`The saved failure ${path} still fails.`)
     check(persistentLock, { runs: 1, corpus, file: 'lock' })
   })
 
@@ -189,7 +189,7 @@ describe('the corpus', () => {
     tags: 'slow',
   }, () => {
     expect(() => check(lock, { runs: 1, corpus, file: 'lock', assert: () => true })).toThrow(
-      'saved before',
+      'The saved failure',
     )
     check({ ...lock, holds: [], violates: lock.holds }, { runs: 1, corpus, file: 'lock' })
   })
@@ -233,9 +233,7 @@ describe('the default faults find', () => {
         budget: seconds(1),
       }),
     )
-    expect(text).toMatch(
-      /^✗ election safety is violated[\s\S]*\n {2}(! | {2})fault#\d+: at \S+ \S+ crash n\d/,
-    )
+    expect(text).toMatch(/^✗ election safety is violated[\s\S]*\n! +\d+\. .* n\d crashes/)
     expect(text).toMatch(/Replay: .*lc1_/)
   })
 })

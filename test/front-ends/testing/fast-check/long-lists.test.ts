@@ -169,7 +169,9 @@ describe('a long run that reaches until', () => {
     const { corpus, readPlans } = createCorpus()
     const operations = fc.array(fc.constant('put'), { size: 'medium' })
     const saving = { operations, corpus, title: 'worker', seeds: 2, until: seconds(50) }
-    await expect(simulated(saving, work(true))).rejects.toThrow(/Seed long 1 fails.*then too/s)
+    await expect(simulated(saving, work(true))).rejects.toThrow(
+      /then too.*a search of long workloads/s,
+    )
     const [plan] = readPlans()
     expect(plan.operations.test).toHaveLength(hangsAt + 1)
     await expect(simulated(saving, work(true))).rejects.toThrow('still fails')
@@ -188,7 +190,7 @@ describe('a long run that reaches until', () => {
       },
     ],
   ])('fails if it %s', { tags: 'slow' }, async ([, wait]) => {
-    await expect(waitIfLong(wait)).rejects.toThrow(/Seed long \d fails/)
+    await expect(waitIfLong(wait)).rejects.toThrow('a search of long workloads')
   })
 })
 

@@ -46,7 +46,7 @@ it.each([
         plan: plans(deposits, { operations: { client } }),
       })
     expect(run(operations.client)).toThrow('Keep:   commit')
-    expect(run(operations.client)).toThrow(/saved before, as \S+\n/)
+    expect(run(operations.client)).toThrow(/still fails\. Add /)
     startNextRunOfFile()
     expect(run(fc.array(fc.nat(99)))).toThrow(/client no longer generates .* delete \S+json/)
   },
@@ -69,7 +69,7 @@ describe('generated sizes', () => {
     expect(readPlans()).toMatchObject([
       { parameters: { size: 2 }, omittedNodes: ['n2'], operations: { client: [100] } },
     ])
-    expect(run).toThrow('saved before')
+    expect(run).toThrow('The saved failure')
   })
 
   it('shrink to the smallest that is generated and fails', { tags: 'slow' }, () => {
@@ -98,7 +98,7 @@ it('the failure of an assert function is saved, and only a test decides it', {
     'Keep:   commit',
   )
   startNextRunOfFile()
-  expect(() => check(unchecked, options)).toThrow('saved before')
+  expect(() => check(unchecked, options)).toThrow('The saved failure')
   check(unchecked, { ...options, runs: 1, assert: () => true })
   expect(readCorpus(corpus).saved.map((saved) => replaySaved(unchecked, saved))).toMatchObject([
     { needsTest: true },
@@ -118,7 +118,9 @@ describe('guided runs', () => {
     // Only the lists after those of the plans can fail.
     const client = fc.constant(null).map(() => Array(20).fill(++count > 15 ? 500 : 1))
     const plan = plans(crashing, { operations: { client } })
-    expect(() => check(crashing, { ...options, runs: 14, plan })).toThrow('All 14 plans pass, but')
+    expect(() => check(crashing, { ...options, runs: 14, plan, full: true })).toThrow(
+      'All 14 plans pass, but',
+    )
   })
 
   it.each([

@@ -52,7 +52,7 @@ describe('a scenario', () => {
     const text = messageOf(() => expect(world).toUphold('true', options))
     const saved = readCorpus(corpus).saved.map(({ failure }) => failure.messageDigest)
     rmSync(corpus, { recursive: true })
-    expect(text).toMatch(/A different failure occurs in \d of them, such as seed \d+: no-crash: /)
+    expect(text).toMatch(/A different failure occurs in \d runs, such as seed \d+: no-crash: /)
     for (const error of ['TypeError: one', 'RangeError: another']) {
       expect(text).toContain(error.split(':')[0])
       expect(saved).toContain(digestMessage(`a handler of n (fragile) threw ${error}`))
@@ -205,7 +205,7 @@ describe('a saved failure', () => {
     expect(lock).not.toUphold('mutual exclusion', { token })
     expect(persistentLock).toUphold('mutual exclusion', { token })
     expect(messageOf(() => expect(lock).toUphold('mutual exclusion', { token }))).toMatch(
-      /^✗ mutual exclusion is violated at c\d after [\s\S]*\n\nIt is a failure that was saved before\.\n\n/,
+      /^✗ mutual exclusion is violated at c\d after [\s\S]*\n\nThe given token fails\. Add /,
     )
   })
 
@@ -258,7 +258,7 @@ describe('the corpus', () => {
 
   it('is replayed before any seed, and names the file that fails', () => {
     const text = messageOf(() => expect(lock).toUphold(mutualExclusion, { seeds: 1, corpus, file }))
-    expect(text).toContain(`It is a failure that was saved before, as ${path()}.`)
+    expect(text).toContain(`The saved failure ${path()} still fails.`)
     expect(text).not.toContain('Keep:   commit')
     expect(lock).not.toUphold(mutualExclusion, { seeds: 1, corpus, file })
     expect(persistentLock).toUphold(mutualExclusion, { seeds: 1, corpus, file })
@@ -298,7 +298,7 @@ describe('the corpus', () => {
     const test = () => expect(subject).toUphold(property, { save: true, corpus: own, budget: 1 })
     expect(messageOf(test)).toMatch(/commit \S+\/uphold\.test\.ts\/the-corpus-keeps-/)
     // The second call has another name.
-    expect(messageOf(test)).toContain('saved before')
+    expect(messageOf(test)).toContain('The saved failure')
   })
 })
 

@@ -70,7 +70,7 @@ describe('a failure from another region', { tags: ['slow', 'posix'] }, () => {
     ['temporal', 'threads'],
     ['navigator', 'forks'],
   ])('that depends on the %s still fails in the pool %s', (BY, pool) => {
-    const errors = expect.stringMatching(/(?:still fails|saved before).*Tokyo and the locale de-DE/)
+    const errors = expect.stringMatching(/still fails.*Tokyo and the locale de-DE/)
     expect(run({ BY }, pool)).toMatchObject([{ errors }, { errors }, { errors }])
   })
 
@@ -99,7 +99,7 @@ describe('a failure from another region', { tags: ['slow', 'posix'] }, () => {
     const { errors } = project.runTests(env, 'uphold').files.uphold!
     const [, TZ, LC_ALL, words] = /TZ=(\S+) LC_ALL=(\S+) npx vitest run (.*)/.exec(errors)!
     const { files } = project.runTests({ ...env, TZ: TZ!, LC_ALL: LC_ALL! }, ...words!.split(' '))
-    expect(files.uphold!.errors).toContain('saved before')
+    expect(files.uphold!.errors).toContain('still fails')
   })
 
   it.each([

@@ -75,7 +75,7 @@ describe.for([
     command.write('store.js', createStrides(0))
     const { code, out, err } = await command.runInNewProcess([...args, '--stall', '500ms'])
     expect({ code, err }).toEqual({ code: 1, err: '' })
-    expect(out).toContain('Saved as corpus/store/')
+    expect(out).toContain('commit corpus/store/')
     expect(listSaved()).toMatchObject([{ failure: { property: 'stays in range', schedule: {} } }])
   })
 
@@ -91,7 +91,7 @@ describe.for([
     const { code, out } = await command.run(args)
     expect(code).toBe(1)
     expect(out).toMatch(/not saved: .*an instance of Put/)
-    expect(out).not.toMatch(/Saved as|lc1_/)
+    expect(out).not.toMatch(/commit corpus|lc1_/)
     expect(listSaved()).toEqual([])
   })
 })

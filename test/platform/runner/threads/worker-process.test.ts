@@ -96,7 +96,7 @@ describe('a scenario on the main thread', { tags: ['slow', 'posix'] }, () => {
 
   test('has its failure saved, replayed and explained', async () => {
     writeScenario(top, 'false')
-    expect((await run('run probe.ts --corpus of-main')).out).toContain('Saved as')
+    expect((await run('run probe.ts --corpus of-main')).out).toContain('commit of-main')
     expect((await run('run probe.ts --corpus of-main')).out).toContain('1 saved failure')
     expect((await run('explain probe.ts --seed 1 --no-corpus')).code).toBe(1)
   })

@@ -78,7 +78,10 @@ test('a method that is first seen after a failure of keepGoing leaves one error 
     },
   )
   const { name, message } = await catchFailure(test)
-  expect([name, message]).toEqual(['AssertionError', expect.stringContaining('A systematic run')])
+  expect([name, message]).toEqual([
+    'AssertionError',
+    expect.stringContaining('a search of faults at calls'),
+  ])
   expect(readPlans()).toHaveLength(1)
 })
 
@@ -97,6 +100,6 @@ test('a method that is first seen while shrinking does not end the shrinking', {
       expect(sim.operations).toEqual([])
     },
   )
-  expect((await catchFailure(test)).message).toMatch(/calls db: clear\(\).*Seed 1 fails/s)
+  expect((await catchFailure(test)).message).toMatch(/calls db: clear\(\).*Found with seed 1\./s)
   expect(readPlans()).toHaveLength(1)
 })

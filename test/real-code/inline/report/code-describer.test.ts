@@ -84,5 +84,5 @@ it('the counterexample has all steps of a nested list', async () => {
   const { message } = await catchFailure(
     runOnce((sim) => expect(sim.operations).toHaveLength(0), { operations: () => [list] }),
   )
-  expect(message.split('Counterexample')[1]!.match(/step\d+/g)).toHaveLength(20)
+  expect(message.split('Inputs of this run')[1]!.match(/step\d+/g)).toHaveLength(20)
 })

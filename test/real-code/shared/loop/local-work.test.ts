@@ -116,7 +116,9 @@ describe('the file calls of a program', () => {
       fs.stat('/tmp', () => count++)
       fs.readdir('/tmp', () => count++)
       setTimeout(() => require('assert').ok(count > 0), 40)`
-    await expect(simulated(options, asProgram(code))).rejects.toThrow('A race run with 2 faults')
+    await expect(simulated({ ...options, full: true }, asProgram(code))).rejects.toThrow(
+      'A race run with 2 faults',
+    )
   })
 
   it('take few runs for a folder of many files', { tags: 'slow' }, async () => {

@@ -67,8 +67,8 @@ test('guided runs get the longer run too, and other faults alone do not', { tags
 test('check() reports the hang before any plan, and accepts a slow recovery', {
   tags: 'slow',
 }, () => {
-  expect(() => check(hanging, { corpus: false })).toThrow(
-    /systematic run with 1 fault fails.*drop `hello`/s,
+  expect(() => check(hanging, { corpus: false, full: true })).toThrow(
+    /drop `hello`.*systematic run with 1 fault fails/s,
   )
   expect(() => check(slow, { runs: 10, corpus: false })).not.toThrow()
 })

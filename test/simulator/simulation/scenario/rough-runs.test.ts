@@ -54,9 +54,9 @@ describe('a campaign', () => {
   })
 
   it('of check has rough runs', () => {
-    expect(() => check(failsOnlyWhenRough, { runs: 20, seed: 1, corpus: false })).toThrow(
-      'rough run 1, which followed them, fails',
-    )
+    expect(() =>
+      check(failsOnlyWhenRough, { runs: 20, seed: 1, corpus: false, full: true }),
+    ).toThrow('rough run 1, which followed them, fails')
   })
 
   it('spends a share of its cost on rough runs, and more of it on the command line', () => {

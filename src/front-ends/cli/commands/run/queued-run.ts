@@ -8,6 +8,7 @@ import { encodeToken } from '../../../../platform/corpus/token.ts'
 import { isKnown } from '../../../../platform/runner/campaign/saved-failures.ts'
 import { openQueueWorkers } from '../../../../platform/runner/distributed/queue-workers.ts'
 import type { LoadedScenario } from '../../../../platform/runner/loader/scenario-loader.ts'
+import { describeOrigin, formatEnding } from '../../../../platform/runner/reports/ending-text.ts'
 import { formatCommand } from '../../../../platform/shell-command.ts'
 import type { Failure } from '../../../../search/campaign/batch.ts'
 import { formatRunName } from '../../../../search/runs/run-name.ts'
@@ -67,7 +68,10 @@ export async function runOnQueue(
       if (failure === null) return session.warn(`${title} is not shrunk: ${text}`)
       session.warn(`\n${title}, shrunk by a worker:\n${text}\n`)
       await keep(loaded, failure).then(
-        (target) => session.warn(`To see it again:\n  ${formatCommand('replay', target)}\n`),
+        (target) =>
+          session.warn(
+            `${formatEnding({ found: describeOrigin(seed).text, replay: formatCommand('replay', target) })}\n`,
+          ),
         (error: Error) => session.warn(`${title} is not saved: ${error.message}`),
       )
     } catch (error) {

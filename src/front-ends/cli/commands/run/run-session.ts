@@ -20,6 +20,7 @@ import { formatRunOutput } from '../../../../platform/runner/campaign/quiet-runs
 import {
   addReplayNotes,
   replayInThreads,
+  type SaveResult,
   saveIfNew,
 } from '../../../../platform/runner/campaign/saved-failures.ts'
 import { describeSlowProperty } from '../../../../platform/runner/campaign/slow-property.ts'
@@ -53,7 +54,6 @@ import {
   type DecidedOutcome,
   formatFailureReport,
   formatStuckSeed,
-  formatUnsavedHint,
 } from '../../output/verdict-table.ts'
 import { requireReportName, writeReport } from '../../pages/html-report.ts'
 import { formatAnnotations } from '../../reporters/github-actions.ts'
@@ -176,23 +176,20 @@ export class RunSession {
   /** Saves a failure while the campaign goes on. */
   saveAtOnce(loaded: LoadedScenario, failure: Failure): void {
     this.saving = this.saving.then(async () => {
-      const lines = await this.save(loaded, [failure], true)
-      if (lines.length > 0) this.warn(lines.join('\n').trim())
+      const { path, isNew, problem } = await this.save(loaded, failure, true)
+      if (isNew) this.warn(`Saved as ${path}, to be replayed first from now on.`)
+      if (problem) this.warn(problem)
     })
   }
 
-  /** Returns the lines to print. */
   private async save(
     loaded: LoadedScenario,
-    failures: readonly Failure[],
+    failure: Failure,
     needsNewThread: boolean,
-  ): Promise<string[]> {
+  ): Promise<SaveResult> {
     const { savingFolder: folder, saver, replayed } = this
-    if (folder === false) return []
-    const lines: string[] = []
-    for (const failure of failures)
-      lines.push(...(await saveIfNew(loaded, failure, { saver, folder, replayed, needsNewThread })))
-    return lines
+    if (folder === false) return {}
+    return await saveIfNew(loaded, failure, { saver, folder, replayed, needsNewThread })
   }
 
   /** Prints report text, to standard error if standard output carries JSON or XML. */
@@ -303,10 +300,9 @@ export class RunSession {
       // Describing the cause reruns the plan (the run's inputs) without a watchdog. That is safe
       // only if the failure reproduces and no run hung or was nondeterministic.
       const canRerun = mayRun && outcome.runError === null && warning === null
-      const saved =
-        this.savingFolder === false
-          ? formatUnsavedHint(outcome)
-          : await this.save(outcome, firstFailures(outcome.batch), !canRerun)
+      const saved: SaveResult[] = []
+      for (const failure of firstFailures(outcome.batch))
+        saved.push(await this.save(outcome, failure, !canRerun))
       const describe = (failure: Failure) => {
         if (!canRerun) return getMessage(failure)
         const { scenario } = outcome
@@ -327,8 +323,7 @@ export class RunSession {
         ...(hasOtherOutput
           ? commandFilter.collect(() => formatRunOutput(outcome.scenario, printingPlan))
           : []),
-        ...formatFailureReport(outcome, warning, describe),
-        ...saved,
+        ...formatFailureReport(outcome, warning, describe, saved, options.verbose),
         ...formatStuckSeed(outcome),
       ])
     }

@@ -29,7 +29,7 @@ afterAll(() => command.remove())
 describe('saved failures whose scenario does not exist', () => {
   it('get one warning, unless they belong to an inline test', async () => {
     const { out } = await run('wrong.ts --corpus renamed')
-    const failure = JSON.parse(`${command.read(/Saved as (\S+),/.exec(out)![1]!)}`)
+    const failure = JSON.parse(`${command.read(/commit (\S+)/.exec(out)![1]!)}`)
     const names = ['old', 'old', 'raft/leader-crashes', 'a.test.ts/title-0123ab']
     for (const [index, scenario] of names.entries())
       command.write(`renamed/${index}.json`, JSON.stringify({ ...failure, scenario }))
@@ -79,7 +79,7 @@ export default scenario({
 
   it('that was saved still fails if its violation comes later', { tags: 'slow' }, async () => {
     write('state.isLost = true')
-    const path = /Saved as (\S+),/.exec((await run('guided.ts --seeds 30')).out)![1]!
+    const path = /commit (\S+)/.exec((await run('guided.ts --seeds 30')).out)![1]!
     write('')
     expect((await command.run(['replay', path, '--expect-pass'])).code).toBe(0)
     write("ctx.after(ms(1), 'lose')")
@@ -97,8 +97,8 @@ describe('the report', () => {
       "✗ wrong, seed 1: 'small' does not hold at n1, after 0 µs
         The predicate returned false for:
           n1  {count: 1, …}
-        npx lightcone replay wrong --seed 1
-        npx lightcone explain wrong --seed 1 --property small
+        Found with seed 1. To shrink and explain it: npx lightcone explain wrong --seed 1 --property small
+        Replay: npx lightcone replay wrong --seed 1
 
       ✗ wrong   1 seed  violated 'small' (1 run)
       ✓ good/  2 seeds  2 scenarios (1 expected failure)
@@ -237,7 +237,7 @@ describe('--param', () => {
     expect(code).toBe(1)
     const printed = /npx lightcone (replay .*)/.exec(out)![1]!
     expect(printed).toBe('replay good/a --seed 1 --param step=7 --param label=3')
-    const path = /Saved as (\S+),/.exec(out)![1]!
+    const path = /commit (\S+)/.exec(out)![1]!
     for (const args of [printed.split(' '), ['replay', path]]) {
       const replayed = await command.run(args)
       expect([replayed.code, replayed.out]).toEqual([1, expect.stringContaining('{count: 7, …}')])

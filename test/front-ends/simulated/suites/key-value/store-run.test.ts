@@ -133,7 +133,7 @@ describe('the frame of a report', { tags: 'slow' }, () => {
     const { message } = await fail(forgetful, restarts)
     const requests = message.slice(0, message.indexOf('\nThe faults:'))
     expect(requests).toMatch(/^'linearizability' is violated\.\nNo single copy.*finds no value/s)
-    expect(message.split('\n\n').at(-1)).toBe(`In short, ${requests}`)
+    expect(message.split('\n\n').at(-2)).toBe(`In short, ${requests}`)
   })
 
   it('does not save a failure again that has its name of 0.8.0', async () => {
@@ -177,7 +177,8 @@ describe('the frame of a report', { tags: 'slow' }, () => {
     const { message } = await fail(forgetful, {
       seed: 'rough run 1 of overwrites',
       tolerates: { crashes: true },
+      full: true,
     })
-    expect(message).toContain('\nRough run 1 of overwrites fails.')
+    expect(message).toContain(' Rough run 1 of overwrites fails.')
   })
 })
