@@ -152,7 +152,7 @@ const unprovenEntriesMax = 4
 /** Lists the generated operations, and the faults and delays unless the account opens with all. */
 function formatNeededInputs({ scriptLines, necessary, overview, summary }: Explanation): string {
   const opening = overview.introduction?.find((sentence) => sentence === summary[2])
-  const namesFaults = opening !== undefined && !opening.includes('; and more')
+  const namesFaults = /^(?:It needs no|This run needs \d)(?!.*; and more)/.test(opening ?? '')
   const referenced: readonly string[] = opening?.match(/\w+#\d+/g) ?? []
   const isNecessary = ({ name }: ScriptLine) => necessary.includes(name!)
   const lines = [...groupBy(scriptLines, ({ kind }) => kind)].flatMap(([kind, entries]) => {

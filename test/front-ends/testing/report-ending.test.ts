@@ -112,3 +112,10 @@ it('two calls with the same run have their own pages', { tags: 'slow' }, async (
   const file = { ...options, file: 'lock' }
   expect(await findPage()).not.toBe(await findPage())
 })
+
+it('a report lists the operations that the failure needs', { tags: 'slow' }, async () => {
+  const operations = () => ['a', 'b', 'c', 'd', 'e', 'f']
+  const body = (sim: Sim) => expect(sim.operations.length).toBeLessThan(6)
+  const { message } = await catchFailure(simulated({ operations, corpus: false }, body))
+  expect(message.match(/^ {2}operation#\d: test: /gm)).toHaveLength(6)
+})
