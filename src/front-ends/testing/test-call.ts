@@ -23,6 +23,7 @@ import { expandToken } from '../../platform/corpus/token-original.ts'
 import {
   type CapturedStack,
   captureStack,
+  findUserFrame,
   listUserAndPackageFrames,
 } from '../../real-code/inline/stack-frames.ts'
 import { equal } from '../../simulator/data/equal.ts'
@@ -41,6 +42,12 @@ export function formatFolderName(title: string): string {
     .replace(/[^a-z0-9]+/g, '-')
     .slice(0, slugLengthMax)
   return `${slug}-${digest(title)}`.replace(/^-|(?<=-)-/g, '')
+}
+
+/** Lists the frames of a call from the user's code on, without those of lightcone. */
+export function listTestFrames(stack: CapturedStack): string[] {
+  const frames = listUserAndPackageFrames(stack)
+  return frames.slice(frames.indexOf(findUserFrame(stack)!))
 }
 
 /** The fields of a failure that say where it comes from. */
@@ -80,14 +87,9 @@ export class TestCall {
     return [this.testFile, this.name, this.sameTitle?.position, property, plan.seed, hash].join(' ')
   }
 
-  /** The frames of the call, which begin in the user's code. */
-  get frames(): string[] {
-    return listUserAndPackageFrames(this.stack).filter((it) => !it.includes('/fast-check/lib/'))
-  }
-
   /** Creates an error whose stack is that of the call. */
   createError(message: string, options?: ErrorOptions): Error {
-    const stack = [`Error: ${message}`, ...this.frames].join('\n')
+    const stack = [`Error: ${message}`, ...listTestFrames(this.stack)].join('\n')
     return Object.assign(new Error(message, options), { stack })
   }
 

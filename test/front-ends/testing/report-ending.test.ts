@@ -1,4 +1,4 @@
-import { always, lateMessages, ms, serviceFaults } from 'lightcone'
+import { lateMessages, ms, serviceFaults, traceProperty } from 'lightcone'
 import { check } from 'lightcone/fast-check'
 import 'lightcone/vitest'
 import { type Sim, type SimulatedOptions, simulated } from 'lightcone/inline'
@@ -92,7 +92,7 @@ it.each([
   ['check', () => check(lock, { ...options, seed: 1 })],
   ['an assertion of check', () => check(lock, { ...options, seed: 1, assert: () => false })],
   ['simulated', () => run({ faults })],
-  ['a property of simulated', () => run({ holds: [always('never', () => false)] })],
+  ['a property of simulated', () => run({ holds: [traceProperty('never', { memory: () => ({}), atEnd: () => false })] })],
 ])(
   'the report of %s has the ending, and a stack in the test',
   { tags: 'slow' },

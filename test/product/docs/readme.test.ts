@@ -14,9 +14,9 @@ const getOnlyTest = (results) => results.testResults[0].assertionResults[0]
 test('the first test fails with the report that is shown', { tags: 'slow' }, () => {
   const [report] = getOnlyTest(createVitestProject()(files, 'bank.test')).failureMessages
   expectExcerpt(report, page.blocks.find(({ info }) => info === 'text failure').text)
-  const [message, frames] = report.split(/\n(?= +at )/)
+  const [message, firstFrame] = report.split(/\n(?= +at )/)
   expect(message.split('\n').length).toBeLessThanOrEqual(18)
-  expect(frames).toContain('bank.test.ts')
+  expect(firstFrame).toContain('bank.test.ts')
 })
 
 test('the test of Raft passes', { tags: 'slow' }, () => {

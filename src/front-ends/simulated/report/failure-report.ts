@@ -50,6 +50,7 @@ import { conformanceErrorName, findings } from '../../../simulator/trace/violati
 import type { ReportOptions } from '../../testing/failure-options.ts'
 import { FailurePublisher } from '../../testing/failure-publisher.ts'
 import { formatReport } from '../../testing/report-ending.ts'
+import { listTestFrames } from '../../testing/test-call.ts'
 import { getSuiteNotes } from '../checks/test-observations.ts'
 import type { Overrun } from '../checks/time-limit.ts'
 import { findOverrun } from '../checks/time-limit.ts'
@@ -270,7 +271,8 @@ function createError(
     search: failure.search ?? {},
     offersSaving: failure.offersSaving && options.save !== true,
   })
-  const stack = [`${error.name}: ${message}`, ...(frames[0] ? frames : files.frames)].join('\n')
+  const shownFrames = frames[0] ? frames : listTestFrames(files.stack)
+  const stack = [`${error.name}: ${message}`, ...shownFrames].join('\n')
   return Object.assign(filter.hide(error), { message, stack, seed: run.plan.seed, hash })
 }
 

@@ -1,6 +1,7 @@
 import { chai, type MatcherState } from 'vitest'
 import { runQuietly } from '../../../platform/runner/campaign/quiet-runs.ts'
 import type { Palette } from '../palette.ts'
+import { listTestFrames } from '../test-call.ts'
 
 /** The result of a matcher's check. */
 export interface Expectation {
@@ -35,13 +36,13 @@ export function toMatcherResult(
   // Start the stack at the user's call, and format it now. Otherwise the message would be built
   // inside `Error.prepareStackTrace`, where the stack traces that real programs need do not work.
   Error.captureStackTrace(error, matcher)
-  const frames = error.stack?.replace(/^.*/, '') ?? ''
+  const frames = listTestFrames(error)
   /** The user's custom message: `expect(run, 'after the upgrade')`. */
   const customMessage: unknown = chai.util.flag(assertion, 'message')
   defineLazily(error, 'message', () =>
     typeof customMessage === 'string' ? `${customMessage}: ${text()}` : text(),
   )
-  defineLazily(error, 'stack', () => `Error: ${error.message}${frames}`)
+  defineLazily(error, 'stack', () => [`Error: ${error.message}`, ...frames].join('\n'))
   throw error
 }
 
