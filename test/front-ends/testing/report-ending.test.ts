@@ -92,7 +92,10 @@ it.each([
   ['check', () => check(lock, { ...options, seed: 1 })],
   ['an assertion of check', () => check(lock, { ...options, seed: 1, assert: () => false })],
   ['simulated', () => run({ faults })],
-  ['a property of simulated', () => run({ holds: [traceProperty('never', { memory: () => ({}), atEnd: () => false })] })],
+  [
+    'a property of simulated',
+    () => run({ holds: [traceProperty('never', { memory: () => ({}), atEnd: () => false })] }),
+  ],
 ])(
   'the report of %s has the ending, and a stack in the test',
   { tags: 'slow' },
