@@ -233,9 +233,7 @@ describe('the default faults find', () => {
         budget: seconds(1),
       }),
     )
-    expect(text).toMatch(
-      /^✗ election safety is violated[\s\S]*needs \d faults?: .*at \S+ \S+ crash n\d/,
-    )
+    expect(text).toMatch(/^✗ election safety is violated[\s\S]*: at \S+ \S+ crash n\d/)
     expect(text).toMatch(/Replay: .*lc1_/)
   })
 })
