@@ -15,6 +15,7 @@ import {
   projectFolder,
 } from '../../platform/corpus/project.ts'
 import type { SearchOptions } from '../../platform/corpus/token.ts'
+import type { CapturedStack } from '../../real-code/inline/stack-frames.ts'
 import { UsageError } from '../../simulator/kernel/errors.ts'
 import type { Property } from '../../simulator/properties/property.ts'
 import { noCrash } from '../../simulator/simulation/properties/property-checker.ts'
@@ -43,6 +44,8 @@ interface CallDetails {
   readonly property?: Property | null
   /** The scenario with the parameters of one test of a suite. */
   readonly variant?: Scenario
+  /** By default, the current one. */
+  readonly stack?: CapturedStack
 }
 
 export class ScenarioCall extends TestCall {
@@ -69,6 +72,7 @@ export class ScenarioCall extends TestCall {
     super(testFile, kind === 'run' ? title : numberCall(title))
     const location = locateScenario(scenario, { file: options.file, test: testFile })
     this.kind = kind
+    this.stack = details.stack ?? this.stack
     this.scenario = withOnlyProperty(variant, property)
     this.fileName = declaresProperty(scenario, property) ? location.name : null
     const { corpus = this.fileName === null ? this.ownCorpus : defaultCorpusFolder() } = options

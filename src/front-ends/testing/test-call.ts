@@ -20,6 +20,12 @@ import { formatPath, projectFolder } from '../../platform/corpus/project.ts'
 import { formatRegion } from '../../platform/corpus/region/region.ts'
 import type { SearchOptions } from '../../platform/corpus/token.ts'
 import { expandToken } from '../../platform/corpus/token-original.ts'
+import {
+  type CapturedStack,
+  captureStack,
+  findUserFrame,
+  listUserAndPackageFrames,
+} from '../../real-code/inline/stack-frames.ts'
 import { equal } from '../../simulator/data/equal.ts'
 import { escapeForTerminal } from '../../simulator/data/format.ts'
 import { withoutUndefined } from '../../simulator/options/defaults.ts'
@@ -38,6 +44,12 @@ export function formatFolderName(title: string): string {
   return `${slug}-${digest(title)}`.replace(/^-|(?<=-)-/g, '')
 }
 
+/** Lists the frames of a call from the user's code on, without those of lightcone. */
+export function listTestFrames(stack: CapturedStack): string[] {
+  const frames = listUserAndPackageFrames(stack)
+  return frames.slice(frames.indexOf(findUserFrame(stack)!))
+}
+
 /** The fields of a failure that say where it comes from. */
 export type CallSource = FailureSource & Partial<FailureRecord>
 
@@ -50,6 +62,8 @@ export class TestCall {
   hasTakenRequest = false
   /** Whether no other test can own that failure, so that a token may become a file of this one. */
   ownsRequest = false
+  /** Where the user's test makes the call. */
+  stack: CapturedStack = captureStack()
   protected readonly sameTitle: FailureRecord['sameTitle']
   protected readonly testPath: string
   /** If it replays one. Its next token or file keeps the original plan. */
@@ -66,6 +80,17 @@ export class TestCall {
   /** The folder of saved failures beside the test file. */
   get ownCorpus(): string {
     return formatPath(join(dirname(this.testFile), defaultCorpusName))
+  }
+
+  /** Tells apart the pages of failures, also those of tests with equal names. */
+  identifyPage({ property, plan, hash }: FailureRecord): string {
+    return [this.testFile, this.name, this.sameTitle?.position, property, plan.seed, hash].join(' ')
+  }
+
+  /** Creates an error whose stack is that of the call. */
+  createError(message: string, options?: ErrorOptions): Error {
+    const stack = [`Error: ${message}`, ...listTestFrames(this.stack)].join('\n')
+    return Object.assign(new Error(message, options), { stack })
   }
 
   /** Returns the options that repeat a search, if the environment has a token for this call's. */
