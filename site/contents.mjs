@@ -5,7 +5,7 @@ import { join, posix } from 'node:path'
 const INDEX = 'docs/README.md'
 
 /** The index has one entry for each of these pages, which list further ones. */
-const OVERVIEWS = ['docs/recipes/README.md', 'docs/catalogue.md']
+const OVERVIEWS = ['docs/recipes/README.md', 'docs/catalogue.md', 'docs/internals/README.md']
 
 /** A heading, or a list item or table row that begins with a link to a whole page. */
 const HEADING_OR_ENTRY = /^(#{2,3}) (.+)$|^[-|] \[(.+?)\]\(([^)#]+\.md)\)/gm

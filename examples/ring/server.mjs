@@ -1,4 +1,4 @@
-// A hash ring with one copy of each key, in memory. It has a bug, which docs/membership.md finds.
+// A hash ring with one copy of each key, in memory. It has a bug, which docs/key-value.md#add-and-remove-servers finds.
 
 import { createHash } from 'node:crypto'
 import { createServer } from 'node:http'

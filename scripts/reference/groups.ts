@@ -62,7 +62,7 @@ export const GROUPS: readonly Group[] = [
   {
     page: 'histories',
     title: 'Check client histories',
-    manual: 'clients',
+    manual: 'properties',
     sources: [
       'simulator/checkers/',
       'simulator/properties/history/',
@@ -72,7 +72,7 @@ export const GROUPS: readonly Group[] = [
   {
     page: 'workloads',
     title: 'Generate client workloads',
-    manual: 'clients',
+    manual: 'properties',
     sources: ['protocols/problems/workloads/'],
   },
   {
@@ -84,7 +84,7 @@ export const GROUPS: readonly Group[] = [
   {
     page: 'scripts',
     title: 'Script a run',
-    manual: 'black-box',
+    manual: 'modelling',
     sources: ['simulator/simulation/reactions/'],
   },
   {

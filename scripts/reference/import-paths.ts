@@ -46,10 +46,10 @@ const CORE: readonly Row[] = [
 const PLATFORM: readonly Row[] = [
   ['host', 'a whole Node program as a node', 'programs'],
   ['probe', 'reports from inside such a program', 'programs'],
-  ['databases', 'real PostgreSQL and Redis as nodes', 'databases'],
+  ['databases', 'real PostgreSQL and Redis as nodes', 'programs'],
   ['external', 'a program in any language as a node', 'external'],
-  ['maelstrom', "programs that speak Maelstrom's protocol", 'maelstrom'],
-  ['hermetic', 'a setup file that blocks real servers even before the first test', 'isolation'],
+  ['maelstrom', "programs that speak Maelstrom's protocol", 'external'],
+  ['hermetic', 'a setup file that blocks real servers even before the first test', 'inline-limits'],
   ['jest-preset', 'a preset for Jest', 'test-runners'],
   ['jest-environment', 'the environment of that preset', 'test-runners'],
   ['vitest-pool', "warm threads in vitest's watch mode", 'test-runners'],

@@ -131,7 +131,7 @@ class Layout {
       members.some(({ signature }) => signature === member.signature)
     return [
       '# ctx',
-      'A node performs all its effects through `ctx`. Times are in µs. [Modelling](../modelling.md) has examples, and [inline tests](../inline.md#api) have a smaller API of their own.',
+      'A node performs all its effects through `ctx`. Times are in µs. [Modelling](../modelling.md) has examples, and [inline tests](../inline.md#nodes) have a smaller API of their own.',
       '## In all nodes',
       this.formatMembers(handlers.filter(isIn(generators)), 'ctx.'),
       '## In handlers',

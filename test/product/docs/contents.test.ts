@@ -11,15 +11,21 @@ import { readManual } from './pages.ts'
 const parts = readContents('.')
 const pagePaths = parts.flatMap(listPages).map(({ path }) => path)
 
-test('the manual has six parts', () => {
+test('the manual has seven parts', () => {
   expect(parts.map(({ text }) => text)).toEqual([
     'Start',
     'Guides',
+    'How-to',
     'Reference',
-    'Internals',
     'Catalogue',
     'Evidence',
+    'Internals',
   ])
+})
+
+test('no guide links to the internals', () => {
+  const guides = parts.slice(0, 2).flatMap(listPages)
+  expect(guides.filter(({ path }) => readFileSync(path, 'utf8').includes('internals/'))).toEqual([])
 })
 
 test('every written page is listed once, by the index or by an overview that it lists', () => {

@@ -21,6 +21,6 @@ test('the package has every page that its sources and templates name', { tags: '
       .map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8'))
       .flatMap((text) => text.match(/\bdocs\/[\w/-]+\.md(?:#[\w-]+)?/g) ?? []),
   )
-  expect(paths).toContain('docs/fakes.md#consumers')
+  expect(paths).toContain('docs/fake-rules.md#consumers')
   for (const path of new Set(paths)) expectInPackage(path)
 })

@@ -11,7 +11,7 @@ import { addHiddenValuesNote } from '../../../simulator/trace/credentials.ts'
 import { shortJson } from '../../../simulator/trace/short-json.ts'
 
 const sharedStateAdvice =
-  'Something outlives a run, such as a counter, cache or pool in a module, or a variable outside the test body. Create or reset it inside the body. If it is in a package, run that code with program() from lightcone/host, which gets its own modules. The classes that a fake exports, such as ObjectId, stay in the test (see docs/program-fakes.md#exports).'
+  'Something outlives a run, such as a counter, cache or pool in a module, or a variable outside the test body. Create or reset it inside the body. If it is in a package, run that code with program() from lightcone/host, which gets its own modules. The classes that a fake exports, such as ObjectId, stay in the test (see docs/fake-rules.md#exports).'
 
 const otherProcessAdvice =
   'With the option jobs, each further process loads the test file again and runs only this test. So the test must not depend on earlier tests, or on values that differ at each load, such as the real time or a random id. State that outlives a run, such as a counter in a module, can also cause this. To use one process, pass jobs: 1.'

@@ -101,6 +101,6 @@ function refuseSeparateGroups(nodes: readonly NodeId[], specs: Specs, property: 
   const other = others.find((id) => !getMembers(first!).some((it) => getMembers(id).includes(it)))
   if (other !== undefined)
     throw invalid(
-      `Expected the nodes whose committed state '${property}' reads to be one group, but ${first} and ${other} have disjoint members; nest each group in a part (see docs/nested-protocols.md).`,
+      `Expected the nodes whose committed state '${property}' reads to be one group, but ${first} and ${other} have disjoint members; nest each group in a part (see docs/modelling.md#nested-protocols).`,
     )
 }

@@ -26,7 +26,7 @@ function describeSeparateGroups(servers: readonly NodeView<RaftServer>[]): strin
     if (!members.includes(id) || groups.some((group) => equal(group.members, members))) continue
     const other = groups.find((group) => !group.members.some((each) => members.includes(each)))
     if (other !== undefined)
-      return `The members of ${other.id} (${other.members.join(', ')}) and of ${id} (${members.join(', ')}) are disjoint, but the properties treat all servers as one group. If the groups are meant to be separate, nest each in a part of its own, such as part('a', raft) (see docs/nested-protocols.md). Otherwise, correct the option members.`
+      return `The members of ${other.id} (${other.members.join(', ')}) and of ${id} (${members.join(', ')}) are disjoint, but the properties treat all servers as one group. If the groups are meant to be separate, nest each in a part of its own, such as part('a', raft) (see docs/modelling.md#nested-protocols). Otherwise, correct the option members.`
     groups.push({ id, members })
   }
   return null

@@ -56,7 +56,7 @@ export function listSynchronousFakes(hasCalls: ReadonlyMap<string, boolean>): Di
     .map(([name]) => ({
       code: 'synchronous-fake',
       subject: name,
-      message: `the fake '${name}' was used, but none of those methods returned a promise, so nothing was delayed or failed. Declare them async, or pass the async client that wraps this object to sim.fake. For an API with callbacks, see docs/program-fakes.md#drivers-with-callbacks.`,
+      message: `the fake '${name}' was used, but none of those methods returned a promise, so nothing was delayed or failed. Declare them async, or pass the async client that wraps this object to sim.fake. For an API with callbacks, see docs/fake-rules.md#drivers-with-callbacks.`,
     }))
 }
 

@@ -117,7 +117,7 @@ function createDeadListenerResult({ caller, name }: Invocation): object {
   const refuse = () =>
     caller.run.refuse(
       new UsageError(
-        `A fake awaited the listener that '${caller.name}' had passed to ${name}() before it crashed. Keep that method running while it delivers messages, so that it ends with its caller (see docs/fakes.md#consumers).`,
+        `A fake awaited the listener that '${caller.name}' had passed to ${name}() before it crashed. Keep that method running while it delivers messages, so that it ends with its caller (see docs/fake-rules.md#consumers).`,
       ),
     )
   // biome-ignore lint/suspicious/noThenProperty: it detects an await

@@ -119,7 +119,7 @@ export class FakeClient {
       return Object.setPrototypeOf(instance, Reflect.get(subclass, 'prototype'))
     throw program.refuse(
       `extended a class whose instances stay with the fake '${this.name}'`,
-      'Define that class in a file that calls the fake (see docs/program-fakes.md#keep-a-part-of-the-real-package).',
+      'Define that class in a file that calls the fake (see docs/fake-rules.md#keep-a-part-of-the-real-package).',
     )
   }
 

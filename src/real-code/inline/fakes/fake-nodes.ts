@@ -96,7 +96,7 @@ export class FakeNodes {
     if (!this.has(node.name)) return false
     throw node.run.refuse(
       new UsageError(
-        `'${node.instance.ctx.from}' sent a message or opened a socket to '${node.name}', which is a fake. Call the object that sim.fake returned. Give it to a program in place of the module that has opened the socket (see docs/program-fakes.md).`,
+        `'${node.instance.ctx.from}' sent a message or opened a socket to '${node.name}', which is a fake. Call the object that sim.fake returned. Give it to a program in place of the module that has opened the socket (see docs/fakes.md#give-a-program-a-fake).`,
       ),
     )
   }

@@ -63,7 +63,7 @@ export function startSession(
     else
       caller.run.refuse(
         new UsageError(
-          `A fault ended the session that ${source}() returned, but the fake cannot clean up after it as a server would. Give that object a method [Symbol.dispose]() that rolls back its writes and frees its locks, if it has any (see docs/fakes.md#connections).`,
+          `A fault ended the session that ${source}() returned, but the fake cannot clean up after it as a server would. Give that object a method [Symbol.dispose]() that rolls back its writes and frees its locks, if it has any (see docs/fake-rules.md#connections).`,
         ),
       )
   }

@@ -40,7 +40,7 @@ export const importOrderAdvice =
 
 /** For what only programs simulate: files, UDP, DNS and signals. */
 export const programAdvice =
-  'Do real work before simulated(), or run the code with program() from lightcone/host, which simulates that. Its option modules can give the program a fake (see docs/program-fakes.md).'
+  'Do real work before simulated(), or run the code with program() from lightcone/host, which simulates that. Its option modules can give the program a fake (see docs/fakes.md#give-a-program-a-fake).'
 
 /** For what nothing simulates, such as processes and threads. */
 export const realWorldAdvice =

@@ -13,6 +13,6 @@ export function noteMissingServer(port: number | string): void {
   emitDiagnostic({
     code: 'unsimulated-database',
     subject: database,
-    message: `a connection found no server on port ${port}, the usual port of ${database}. ${database} is not simulated, and a run cannot reach a real server, so replace its client with an in-memory fake. In an inline test, sim.fake makes that a node whose calls are reordered and failed (see docs/fakes.md). A program gets it through the option modules, whose key must be exactly what it imports: mysql2 does not cover mysql2/promise (see docs/program-fakes.md).`,
+    message: `a connection found no server on port ${port}, the usual port of ${database}. ${database} is not simulated, and a run cannot reach a real server, so replace its client with an in-memory fake. In an inline test, sim.fake makes that a node whose calls are reordered and failed (see docs/fakes.md). A program gets it through the option modules, whose key must be exactly what it imports: mysql2 does not cover mysql2/promise (see docs/fakes.md#give-a-program-a-fake).`,
   })
 }

@@ -170,7 +170,7 @@ export const nodeFeatures = {
 
 /** Puts the server inside a host, which passes its messages on. */
 function nestServer(draft: Draft, isKeyed: boolean): void {
-  // A property of several kinds must accept an empty list of keyed parts (docs/nested-protocols.md).
+  // A property of several kinds must accept an empty list of keyed parts (docs/semantics.md).
   if (isKeyed) draft.assumesAllNodes = false
   draft.createNode.server = (kind) => {
     const single = part('inner', kind)
