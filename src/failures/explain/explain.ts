@@ -1,6 +1,7 @@
 import { findBase } from '../../search/departures/base.ts'
 import { listPlantedBugs } from '../../search/departures/planted-bugs.ts'
 import { formatRunName } from '../../search/runs/run-name.ts'
+import { getOrCreate } from '../../simulator/data/collections.ts'
 import { withEventCounters } from '../../simulator/kernel/activity.ts'
 import {
   collectSelectedRules,
@@ -12,14 +13,16 @@ import { listPlanNodes, type Plan } from '../../simulator/simulation/scenario/pl
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
 import { hasOwnMessage } from '../../simulator/trace/violation-text.ts'
-import type { PlanSize } from '../plans/plan-size.ts'
+import { fewEntriesMax, type PlanSize } from '../plans/plan-size.ts'
 import { listScriptLines, type ScriptLine } from '../plans/script.ts'
 import { computeSavedPrefixHashes } from '../replay/failure-record.ts'
 import type { Trail } from '../replay/prefix-hashes.ts'
+import { selectClearest } from '../shrink/clearest-plan.ts'
 import { createRunCache } from '../shrink/run-cache.ts'
-import { shrink, shrinkOptionsSchema } from '../shrink/shrink.ts'
-import type { ShrinkOptions } from '../shrink/shrink-session.ts'
+import { listShrunkPlans, shrinkOptionsSchema } from '../shrink/shrink.ts'
+import type { ShrinkOptions, Shrunk } from '../shrink/shrink-session.ts'
 import { findNeededTiming } from '../steps/steering.ts'
+import { listFaultEntries } from '../trials/necessity.ts'
 import { restrictToProperty, TrialRunner } from '../trials/trial-runner.ts'
 import { hasRealCode } from './analysis.ts'
 import { sliceObstacles } from './causal-slice.ts'
@@ -80,6 +83,8 @@ export interface Explanation {
   readonly after: PlanSize
   /** Whether everything in the plan was found to be necessary. */
   readonly minimal: boolean
+  /** @internal Many faults were each shown to be needed, so a larger budget is not advised. */
+  readonly isStalled?: boolean
   /** Number of candidate plans that were run. */
   readonly trials: number
   /** The plan as human-readable lines, with numbered entries such as `fault#2`. */
@@ -186,30 +191,38 @@ function createExplanation(
   const { sourceOf, readLine, stopAnalysis, stopSlicing, annotatePlan, thrown, ...shrinkOptions } =
     options
   const { cache = createRunCache(scenario, property) } = options
-  const found = shrink(scenario, plan, property, { ...shrinkOptions, cache })
-  const shrunk = annotatePlan ? { ...found, plan: annotatePlan(found.plan) } : found
-  const { run } = shrunk
   const stop = stopAnalysis ?? (() => false)
   const stopTrials = stopAnalysis ?? options.stop ?? stop
-  const [investigation, selectedRules] = collectSelectedRules(() =>
-    investigate(scenario, shrunk, {
-      sourceOf,
-      readLine,
-      cache,
-      stop,
-      stopTrials,
-      stopSlicing: stopSlicing ?? stop,
-      findBase,
-      thrown,
-    }),
-  )
+  const createReport = (found: Shrunk) => {
+    const shrunk = annotatePlan ? { ...found, plan: annotatePlan(found.plan) } : found
+    const [investigation, selectedRules] = collectSelectedRules(() =>
+      investigate(scenario, shrunk, {
+        sourceOf,
+        readLine,
+        cache,
+        stop,
+        stopTrials,
+        stopSlicing: stopSlicing ?? stop,
+        findBase,
+        thrown,
+      }),
+    )
+    const { summary, selection } = createSummary(investigation.analysis, investigation.facts)
+    return { shrunk, investigation, selectedRules, overview: summary, selection }
+  }
+  const reports = new Map<Shrunk, ReturnType<typeof createReport>>()
+  const getReport = (found: Shrunk) => getOrCreate(reports, found, () => createReport(found))
+  const results = listShrunkPlans(scenario, plan, property, { ...shrinkOptions, cache })
+  const countSteps = (found: Shrunk) => getReport(found).overview.steps.length
+  const clearest = selectClearest(scenario, results, countSteps, stop)
+  const { shrunk, investigation, selectedRules, overview, selection } = getReport(clearest)
+  const { run } = shrunk
   const { variant, checked, violation, annotated, analysis, facts, stack, sliceObstacle } =
     investigation
   const { historyEvidence } = facts
   const { graph, findings } = analysis
   const { slice } = findings
   const nodes = listPlanNodes(variant, shrunk.plan)
-  const { summary: overview, selection } = createSummary(analysis, facts)
   const brief = createBrief(analysis, new Set(selection.rows.flatMap(({ steps }) => steps)))
   const shownSteps = brief.steps.map(({ event }) => graph.byEvent.get(event)!)
   const finalStates = formatFinalStates(annotated.nodes, shownSteps, findings)
@@ -225,6 +238,7 @@ function createExplanation(
   const timing = shrunk.steering
     ? findNeededTiming(variant, shrunk.plan, timingTrials, stopTrials)
     : []
+  const needed = listFaultEntries(variant, run.plan).filter((name) => findings.necessary.has(name))
   const scriptLines = listScriptLines(variant, shrunk.plan)
   const commands = annotated.commandLogs.map((log) => listCommands(log, selection, analysis.calls))
   const specs = [...nodes.map((id) => variant.nodes[id]!), ...Object.values(variant.versions)]
@@ -267,6 +281,7 @@ function createExplanation(
     before: shrunk.before,
     after: shrunk.after,
     minimal: shrunk.minimal,
+    ...(needed.length > fewEntriesMax && { isStalled: true }),
     trials: shrunk.trials + investigation.trialCount + timingTrials.count,
     script: scriptLines.map(({ text }) => text),
     scriptLines,

@@ -246,9 +246,14 @@ export class ShrinkSession {
     return plan && new ShrinkSession(this.declared, plan, this.violation.property, this.options)
   }
 
-  getResult({ steers = true } = {}): Shrunk {
+  /** Returns the steered result, if there is one, and then the plain one. See `selectClearest`. */
+  listResults({ steers = true } = {}): Shrunk[] {
+    const plans = this.isAlreadyShrunk ? [this.context.original.plan] : this.finishPlan(steers)
+    return plans.map((plan) => this.createResult(plan))
+  }
+
+  private createResult(plan: Plan): Shrunk {
     const { trials, original } = this.context
-    const plan = this.isAlreadyShrunk ? original.plan : this.finishPlan(steers)
     const run = this.createRunner(plan).record(plan)
     const steering = readSteeringNote(run)
     return {
@@ -265,22 +270,24 @@ export class ShrinkSession {
   }
 
   /** Minimizes the steps of the best plan's run. */
-  private finishPlan(steers: boolean): Plan {
+  private finishPlan(steers: boolean): Plan[] {
     this.best.dropRedundantEndTime()
     this.best.dropOverriddenPins()
-    if (!steers) return this.best.plan
+    // Pins would hold in place the faults that shrinking had no time to remove.
+    if (!steers || !this.isDone) return [this.best.plan]
     const { trials } = this.context
     const { stop = () => false, stopSteering = stop } = this.options
     const { fraction, min } = steeringBudget
     const budget = Math.max(min, fraction * trials.cost)
     const options = { budget, violation: this.violation, stop: stopSteering }
-    const steered = minimizeSteps(this.declared, this.best.plan, trials.property, options)
-    // Steering copies messages, which a node that mutates them would notice.
-    const run = steered && this.createRunner(steered.plan).run(steered.plan)
-    if (!steered || !run) return this.best.plan
-    this.steeringTrials = steered.trials
-    this.context.onImproved(steered.plan)
-    return addSteeringNote(run, steered.steering, this.isDone)
+    const minimized = minimizeSteps(this.declared, this.best.plan, trials.property, options)
+    this.steeringTrials = minimized.trials
+    const [shortest, retimed] = [minimized.shortest, minimized.retimed].map((steered) => {
+      // Steering copies messages, which a node that mutates them would notice.
+      const run = steered && this.createRunner(steered.plan).run(steered.plan)
+      return run && addSteeringNote(run, steered.steering)
+    })
+    return [...(shortest ? [shortest] : []), retimed ?? this.best.plan]
   }
 
   /** A steered plan may have other parameters than the original. */

@@ -8,6 +8,7 @@ import { recordSteps } from '../steps/record-steps.ts'
 import { sliceSteps } from '../steps/slice.ts'
 import { supportsSteps } from '../trials/silence.ts'
 import { restrictToProperty } from '../trials/trial-runner.ts'
+import { selectClearest } from './clearest-plan.ts'
 import { shrinkWithShortDeadline } from './short-deadline.ts'
 import {
   type SessionOptions,
@@ -47,14 +48,30 @@ export function shrink(
   options: ShrinkOptions = {},
 ): Shrunk {
   is.options<ShrinkOptions>(shrinkOptionsSchema)(options, 'shrink()')
+  const { stop = () => false, stopSteering = stop } = options
+  // Without a report, the slice stands for the steps that it would print.
+  const countSteps = (result: Shrunk) => measureSlice(scenario, result, 0, options)
   return withEventCounters(options.vitals, () => {
-    const draft = shrinkWithShortDeadline(scenario, plan, property, options)
-    // The draft has tried the shortcuts, each of which would now wait for the full deadline.
-    const sessionOptions = { ...options, skipsShortcuts: draft !== null }
-    const shrunk = shrinkFully(scenario, draft?.plan ?? plan, property, sessionOptions)
-    if (draft?.plan !== shrunk.from) return shrunk
-    return { ...shrunk, from: plan, before: draft.before, trials: draft.trials + shrunk.trials }
+    const results = listShrunkPlans(scenario, plan, property, options)
+    return selectClearest(scenario, results, countSteps, stopSteering)
   })
+}
+
+/** Returns the results of each way of shrinking that was tried, with and without steering. */
+export function listShrunkPlans(
+  scenario: Scenario,
+  plan: Plan,
+  property: string,
+  options: ShrinkOptions,
+): Shrunk[] {
+  const draft = shrinkWithShortDeadline(scenario, plan, property, options)
+  // The draft has tried the shortcuts, each of which would now wait for the full deadline.
+  const sessionOptions = { ...options, skipsShortcuts: draft !== null }
+  return shrinkFully(scenario, draft?.plan ?? plan, property, sessionOptions).map((shrunk) =>
+    draft?.plan === shrunk.from
+      ? { ...shrunk, from: plan, before: draft.before, trials: draft.trials + shrunk.trials }
+      : shrunk,
+  )
 }
 
 function shrinkFully(
@@ -62,7 +79,7 @@ function shrinkFully(
   plan: Plan,
   property: string,
   options: SessionOptions,
-): Shrunk {
+): Shrunk[] {
   const sessions: ShrinkSession[] = []
   const createSession = (candidate: Plan) => {
     const session = new ShrinkSession(scenario, candidate, property, options)
@@ -70,8 +87,10 @@ function shrinkFully(
     return session
   }
   const primary = createSession(plan)
-  if (options.isShrunk) return primary.getResult()
+  if (options.isShrunk) return primary.listResults()
   const countTrials = () => sumBy(sessions, ({ trialCount }) => trialCount)
+  const fromOriginal = (shrunk: Shrunk) => ({ ...shrunk, from: plan, before: primary.originalSize })
+  const withAllTrials = (shrunk: Shrunk) => ({ ...shrunk, trials: countTrials() })
   const calm = findCalmSession(primary)
   if (calm !== null) {
     if (calm !== primary) sessions.push(calm)
@@ -79,8 +98,7 @@ function shrinkFully(
     if (calm.faultCount <= fewFaultsMax) {
       calm.resume()
       // Cuts and steering would take most of the time, and add faults only to hide the groups' steps.
-      const shrunk = calm.getResult({ steers: false })
-      return { ...shrunk, from: plan, before: primary.originalSize, trials: countTrials() }
+      return calm.listResults({ steers: false }).map(fromOriginal).map(withAllTrials)
     }
   }
   primary.resume(firstRoundBudget)
@@ -89,7 +107,7 @@ function shrinkFully(
     const { others = () => [], stop = () => false } = options
     const rivals = primary.scriptLength <= shortPlanLength ? [] : others(stop).map(createSession)
     const same = rivals.filter(({ identity }) => identity === primary.identity)
-    return selectBest([primary, ...same]).getResult()
+    return selectBest([primary, ...same]).listResults()
   }
   const cutOnce = (session: ShrinkSession) => {
     const cut = session.cutTime()
@@ -102,7 +120,7 @@ function shrinkFully(
   const unusedCuts = events.current > largeRunEvents ? [cutOnce(primary)] : []
   const afterCut = unusedCuts[0]?.events.current ?? 0
   // A cut plan is no rival of the others: those are ranked by their entries, and it has many pins.
-  const shrinkCut = (): Shrunk | null => {
+  const shrinkCut = (): Shrunk[] => {
     let session = primary
     // With fewer faults and operations, further periods can go.
     for (let round = 0; round < cutRounds; round++) {
@@ -111,17 +129,14 @@ function shrinkFully(
       session = cut
       if (session.events.current <= largeRunEvents) break
     }
-    if (session === primary) return null
+    if (session === primary) return []
     session.resume()
-    return { ...session.getResult(), from: plan, before: primary.originalSize }
+    return session.listResults().map(fromOriginal)
   }
 
   const measure = (result: Shrunk, goal: number) => measureSlice(scenario, result, goal, options)
-  const shrunk = selectShorter(
-    shrinkFirstWay({ ...events, afterCut }, shrinkUncut, shrinkCut),
-    measure,
-  )
-  return { ...shrunk, trials: countTrials() }
+  const attempt = shrinkFirstWay({ ...events, afterCut }, shrinkUncut, shrinkCut)
+  return addFallback(attempt, measure).map(withAllTrials)
 }
 
 /** Returns a session for an aimed run with this failure, if the run is large and removals stall. */
@@ -152,10 +167,10 @@ const shortSliceSteps = 30
 /** The work for a slice that is only measured, in events. */
 const sliceBudget = 100_000
 
-/** A shrunk plan, and the other way to shrink the failure, if that is worth trying. */
+/** The results of one way to shrink a failure, and the other way, if that is worth trying. */
 interface Attempt {
-  readonly first: Shrunk
-  readonly fallback?: () => Shrunk | null
+  readonly first: Shrunk[]
+  readonly fallback?: () => Shrunk[]
   /** The longest slice of `first` for which the fallback is skipped. */
   readonly lengthGoal?: number
   /** The longest one for which it is tried. */
@@ -165,8 +180,8 @@ interface Attempt {
 /** Shrinks in the more promising way. A run that was cut may still shrink less far than the original. */
 export function shrinkFirstWay(
   events: ShrinkSession['events'] & { readonly afterCut: number },
-  shrinkUncut: () => Shrunk,
-  shrinkCut: () => Shrunk | null,
+  shrinkUncut: () => Shrunk[],
+  shrinkCut: () => Shrunk[],
 ): Attempt {
   if (events.current <= largeRunEvents)
     return {
@@ -176,20 +191,19 @@ export function shrinkFirstWay(
   if (events.afterCut > Math.max(largeRunEvents, remainingFractionMax * events.current))
     return { first: shrinkUncut(), fallback: shrinkCut, lengthMax: nearlyPrintableSteps }
   const cut = shrinkCut()
-  if (cut === null) return { first: shrinkUncut() }
-  const isHopeless = events.current >= hopelessRatio * cut.run.events
+  if (cut.length === 0) return { first: shrinkUncut() }
+  const isHopeless = events.current >= hopelessRatio * cut[0]!.run.events
   if (isHopeless) return { first: cut, fallback: shrinkCut }
   return { first: cut, fallback: shrinkUncut, lengthGoal: shortSliceSteps }
 }
 
-/** Takes the fallback if the first result is too long, and the fallback's is shorter. */
-export function selectShorter(
+/** Also shrinks in the other way if the shortest run of the first is too long. */
+export function addFallback(
   { first, fallback, lengthGoal = printableSteps, lengthMax = Infinity }: Attempt,
   measure: (result: Shrunk, lengthGoal: number) => number,
-): Shrunk {
-  const length = fallback ? measure(first, lengthGoal) : 0
-  const second = length > lengthGoal && length <= lengthMax ? fallback?.() : null
-  return second && measure(second, length - 1) < length ? second : first
+): Shrunk[] {
+  const length = fallback ? measure(first[0]!, lengthGoal) : 0
+  return length > lengthGoal && length <= lengthMax ? [...first, ...fallback!()] : first
 }
 
 /** Counts the steps that a report needs. Up to `lengthGoal`, the result is an upper bound. */

@@ -16,6 +16,7 @@ import {
 } from '../../simulator/simulation/scenario/plan-json.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import { isExpectedIn, selectVariant } from '../../simulator/simulation/scenario/swarm.ts'
+import type { Pin } from '../../simulator/simulation/transport/pinned-network.ts'
 import { timeOperations } from '../plans/idle-operations.ts'
 import { listSimplerOperations, listSimplerTimes } from '../plans/simplifications.ts'
 import type { RecordedSteps } from './record-steps.ts'
@@ -110,9 +111,24 @@ export function listLaterStarts(
     .filter(
       ({ kind, node, at }) => kind === 'timeout' && node === client && at > begunAt && at < end,
     )
-    .map(({ at }) => all.with(index, { ...operation, after: at - start }))
-    .map((later) => ({ ...plan, operations: { ...plan.operations, [client]: later } }))
     .reverse()
+    .map(({ at }) => {
+      const later = all.with(index, { ...operation, after: at - start })
+      const unsent = run.sent!.filter(
+        (sent) => [sent.from, sent.to].includes(client) && sent.at >= begunAt && sent.at < at,
+      )
+      const network = { ...plan.network!, pins: renumberPins(plan.network!.pins, unsent) }
+      return { ...plan, operations: { ...plan.operations, [client]: later }, network }
+    })
+}
+
+/** A pin counts the messages of its link, so its number falls by the earlier ones that are not sent. */
+function renumberPins(pins: readonly Pin[], unsent: readonly Pin[]): Pin[] {
+  return pins.flatMap((pin) => {
+    const onLink = unsent.filter(({ from, to }) => from === pin.from && to === pin.to)
+    if (onLink.some(({ nth }) => nth === pin.nth)) return []
+    return { ...pin, nth: pin.nth - onLink.filter(({ nth }) => nth < pin.nth).length }
+  })
 }
 
 /** Removes a fault. The steps of its node's later incarnations then need stand-ins. */

@@ -88,16 +88,11 @@ export function findNeededTiming(
   )
 }
 
-/** @param isMinimal Whether shrinking had finished before steering began. */
-export function addSteeringNote(
-  run: Run,
-  { necessary, ...rest }: Steering,
-  isMinimal: boolean,
-): Plan {
+export function addSteeringNote(run: Run, { necessary, ...rest }: Steering): Plan {
   const digest = computeDigest(run)
   return {
     ...run.plan,
-    steering: { digest, necessary: [...necessary], ...rest, isMinimal, isTested: true },
+    steering: { digest, necessary: [...necessary], ...rest, isMinimal: true, isTested: true },
   }
 }
 

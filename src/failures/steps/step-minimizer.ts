@@ -53,10 +53,6 @@ const readableSliceLength = 16
 const readablePinCount = 3
 /** The work for that slice, in events. */
 const sliceBudget = 30_000
-/** Steering is kept only if at most this fraction of the steps remains, or the inputs are smaller. */
-const remainingFractionMax = 0.8
-/** Only a longer slice is worth shortening by losses that its run then needs. */
-const longSliceLength = 45
 /** Another round follows only if less than this fraction of the steps remains. */
 const progressFraction = 0.95
 /** Each removed step adds to the budget, so that work goes where it has an effect. In events. */
@@ -66,76 +62,58 @@ const budgetMax = 400_000
 const shorteningShare = 0.85
 const tidyingShare = 1
 
-/**
- * Returns a plan with the same failure and a shorter run; `null` if there is none worth its pins, or
- * the run does not consist of steps.
- */
+interface SteeredPlan {
+  readonly plan: Plan
+  readonly steering: Steering
+}
+
+/** Plans with the same failure. Each is absent if it would be no shorter than the given one. */
+interface MinimizedSteps {
+  /** The shortest run, which may have further faults and pins. */
+  readonly shortest?: SteeredPlan
+  /** The given plan with its operations at other times. */
+  readonly retimed?: SteeredPlan
+  readonly trials: number
+}
+
+/** Returns no plan if the run does not consist of steps. */
 export function minimizeSteps(
   declared: Scenario,
   plan: Plan,
   property: string,
   options: MinimizerOptions,
-): { readonly plan: Plan; readonly steering: Steering; readonly trials: number } | null {
+): MinimizedSteps {
   const scenario = restrictToProperty(selectVariant(declared, plan), property)
-  if (!supportsSteps(scenario, options.violation) || options.stop()) return null
+  if (!supportsSteps(scenario, options.violation) || options.stop()) return { trials: 0 }
   const start = recordSteps(scenario, pinNetwork(scenario, plan))
-  if (start === null || start.run.violations.length === 0) return null
+  if (start === null || start.run.violations.length === 0) return { trials: 0 }
   const silence = new SilenceTest(scenario, start.plan, start.run.violations[0]!, {
     ...options,
     eventLimit: 10 * start.run.events + 1_000,
   })
-  // Pins make a plan harder to read. If it has hardly any, they must shorten what is printed.
-  const isPlain = start.plan.network!.pins.length <= readablePinCount
-  const measureSlice = (recorded: RecordedSteps) => {
-    const variant = restrictToProperty(selectVariant(declared, recorded.plan), property)
-    return countSteps(
-      sliceSteps(variant, recorded, { ...options, silence, budget: sliceBudget }) ?? recorded.steps,
-    )
+  const hasShortSlice = () => {
+    if (start.plan.network!.pins.length > readablePinCount) return false
+    const slice = sliceSteps(scenario, start, { ...options, silence, budget: sliceBudget })
+    return countSteps(slice ?? start.steps) <= readableSliceLength
   }
-  const measure = (recorded: RecordedSteps) =>
-    isPlain ? measureSlice(recorded) : countSteps(recorded.steps)
-  const length = start.steps.length > readableLength ? measure(start) : 0
-  const isLong = length > readableSliceLength
-  if (!isLong && countOperations(plan) <= 1 && plan.parameters === undefined) return null
+  const isLong = start.steps.length > readableLength && !hasShortSlice()
+  if (!isLong && countOperations(plan) <= 1 && plan.parameters === undefined) return { trials: 0 }
   const minimizer = new StepMinimizer(declared, property, start, isLong, silence, options)
   const retimed = minimizer.retimeOperations()
   const givenVariant = minimizer.best
   const shortest = minimizer.shorten()
-  const lengthMax = remainingFractionMax * length
-  // A slice costs many runs, and is never longer than its run.
-  const isShortEnough = () =>
-    countSteps(shortest.steps) <= lengthMax || measure(shortest) <= lengthMax
-  const finish = (recorded: RecordedSteps) => {
-    minimizer.best.current = recorded
-    minimizer.removePins()
-    const steering = toSteering(removeReplaceableEntries(minimizer.best, options))
-    return { plan: minimizer.best.current.plan, steering, trials: minimizer.work.trials }
+  const hasSmallerInputs =
+    countOperations(shortest.plan) < countOperations(plan) ||
+    shortest.plan.parameters !== plan.parameters
+  const isShorter = hasSmallerInputs || (isLong && shortest !== retimed)
+  return {
+    ...(isShorter && { shortest: minimizer.finish(minimizer.best, shortest) }),
+    ...(isLong && retimed !== start && { retimed: minimizer.finish(givenVariant, retimed) }),
+    trials: minimizer.work.trials,
   }
-  if (countOperations(shortest.plan) < countOperations(plan)) return finish(shortest)
-  const isSmallerVariant = shortest.plan.parameters !== plan.parameters
-  if (isSmallerVariant || (isLong && shortest !== start && isShortEnough())) {
-    const result = finish(shortest)
-    // Without the faults that its losses replace, the run may be as long as before, and less clear.
-    const { length: finalLength } = minimizer.best.current.steps
-    const isShorter = finalLength < start.steps.length || finalLength <= shortest.steps.length
-    // The shorter run may depend on its losses, and a report would then blame them.
-    const addsNeededLosses =
-      !minimizer.needsDisturbance &&
-      [...result.steering.necessary].some((name) => name.startsWith('pin'))
-    const isWorthLosses = () => {
-      const before = measureSlice(start)
-      return (
-        before > longSliceLength &&
-        measureSlice(minimizer.best.current) <= remainingFractionMax * before
-      )
-    }
-    if (isShorter && (!addsNeededLosses || isWorthLosses())) return result
-  }
-  minimizer.best = givenVariant
-  return !isLong || retimed === start ? null : finish(retimed)
 }
 
-/** The first half may have run out of time before it replaced the random network. */
+/** The first half keeps a random network if hardly any of its pins could be removed. */
 function pinNetwork(scenario: Scenario, plan: Plan): Plan {
   if (plan.network !== undefined) return plan
   const { sent = [] } = simulate(scenario, { plan, recordSent: true })
@@ -167,7 +145,7 @@ class StepMinimizer {
   private readonly property: string
   private readonly options: MinimizerOptions
   /** Whether the plan with the fewest faults loses, delays or duplicates any message. */
-  readonly needsDisturbance: boolean
+  private readonly needsDisturbance: boolean
   /** If not, only the inputs are reduced, and no loss is added. */
   private readonly isLong: boolean
   /** Only the arbitrary that generated their operations knows which lists are valid. */
@@ -223,9 +201,16 @@ class StepMinimizer {
     return this.best.current
   }
 
+  /** Tidies the plan of a run in one variant, and finds out which of its entries the bug needs. */
+  finish(variant: ShortestRun, recorded: RecordedSteps): SteeredPlan {
+    variant.current = recorded
+    this.removePins(variant)
+    const steering = toSteering(removeReplaceableEntries(variant, this.options))
+    return { plan: variant.current.plan, steering }
+  }
+
   /** Removes the pins and the network faults without which the run is no longer. */
-  removePins(): void {
-    const { best } = this
+  private removePins(best: ShortestRun): void {
     const stop = () => this.isSpent(tidyingShare)
     const { length } = best.current.steps
     const accept = (plan: Plan) => best.tryPlan(plan, ({ steps }) => steps.length <= length)

@@ -1,6 +1,6 @@
 import { explain, ms, shrink, simulate, uniform } from 'lightcone'
 import { expect, it } from 'vitest'
-import { selectShorter, shrinkFirstWay } from '../../../src/failures/shrink/shrink.ts'
+import { addFallback, shrinkFirstWay } from '../../../src/failures/shrink/shrink.ts'
 import { ShrinkSession } from '../../../src/failures/shrink/shrink-session.ts'
 import { createFailover, fixedPlan } from '../steps/scenarios.ts'
 import { createTicks } from './scenarios.ts'
@@ -55,12 +55,13 @@ it.each([
   ['also if the uncut slice is printable', [900, 900, 800], 80, [10], 80],
   ['but not if that is nearly printable', [900, 900, 800], 130, [70], 70],
 ])('%s', (_, [original, current, afterCut = 0], uncut, cuts, expected) => {
-  const results = cuts.map((events) => ({ run: { events } }))
-  const shrinkUncut = () => ({ run: { events: uncut } })
+  const results = cuts.map((events) => [{ run: { events } }])
+  const shrinkUncut = () => [{ run: { events: uncut } }]
   const attempt = shrinkFirstWay(
     { original, current, afterCut },
     shrinkUncut,
-    () => results.shift() ?? null,
+    () => results.shift() ?? [],
   )
-  expect(selectShorter(attempt, ({ run }) => run.events).run.events).toBe(expected)
+  const measure = ({ run }) => run.events
+  expect(Math.min(...addFallback(attempt, measure).map(measure))).toBe(expected)
 })

@@ -156,7 +156,7 @@ it('a stored note on what a plan needs is tested before it is printed', () => {
   const network = { ...redundantPlan.network, pins }
   const run = simulate(world, { plan: { ...fixedPlan, network } })
   const untrue = { necessary: new Set<string>(), shorteningLosses: 3, isComplete: true }
-  const plan = addSteeringNote(run, untrue, true)
+  const plan = addSteeringNote(run, untrue)
   const { isTested: _, ...steering } = plan.steering
   for (const note of [plan.steering, steering, { ...plan.steering, isComplete: false }])
     expect(introduce(world, { ...plan, steering: note }).join(' ')).toMatch(
@@ -183,7 +183,7 @@ it('the timers that a shortened plan needs are marked, and are no faults', () =>
   const network = { latency: ms(1), pins: [{ from: 'a', to: 'b', nth: 1, arrivals: [2_500] }] }
   const run = simulate(world, { plan: { ...fixedPlan, network, timers } })
   const note = { necessary: new Set(['pin#1']), shorteningLosses: 0, isComplete: true }
-  const { necessary, overview } = explain(world, addSteeringNote(run, note, true), 'allowed')
+  const { necessary, overview } = explain(world, addSteeringNote(run, note), 'allowed')
   expect(necessary).toEqual(['pin#1', 'timer#1'])
   expect(overview.introduction[0]).toMatch(/^This run needs 1 fault/)
 })

@@ -144,8 +144,8 @@ describe('the summary for handlers', () => {
     const world = createRounds()
     const calm = { seed: '1', faults: [], conditions: [], operations: {} }
     const limits = { budget: 20_000, stop: () => false }
-    const steered = minimizeSteps(world, calm, 'fits', limits)!
-    const plan = addSteeringNote(simulate(world, { plan: steered.plan }), steered.steering, true)
+    const steered = minimizeSteps(world, calm, 'fits', limits).shortest!
+    const plan = addSteeringNote(simulate(world, { plan: steered.plan }), steered.steering)
     const { introduction, steps } = explain(world, plan, 'fits').overview
     expect(introduction!.join(' ')).toMatch(/^It needs no fault\. To shorten the run, \d+ messages/)
     expect(steps.filter(({ isFault }) => isFault)).toEqual([])

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { explain } from '../../../src/failures/explain/explain.ts'
 import { shrink } from '../../../src/failures/shrink/shrink.ts'
 import { restrictToProperty } from '../../../src/failures/trials/trial-runner.ts'
 import { at, crash } from '../../../src/simulator/faults/fault.ts'
@@ -159,4 +160,19 @@ describe('shrink', () => {
     const { run } = shrink(call, planOf(call, 1), 'no-crash')
     expect(run.violations[0]!.message).toMatch('too tired')
   })
+})
+
+it.each([
+  { faults: 8, isAnalysed: true, isStalled: undefined },
+  { faults: 9, isAnalysed: true, isStalled: true },
+  { faults: 9, isAnalysed: false, isStalled: undefined },
+])('shrinking has stalled if over eight faults were shown to be needed: %j', (row) => {
+  const limits = { stop: () => true, stopAnalysis: () => !row.isAnalysed }
+  const { minimal, isStalled } = explain(
+    countedBoots,
+    failingAfter(row.faults),
+    fewBoots.name,
+    limits,
+  )
+  expect([minimal, isStalled]).toEqual([false, row.isStalled])
 })

@@ -8,11 +8,11 @@ import { addSteeringNote, readSteeringNote } from '../../../src/failures/steps/s
 import { createRequests, createRounds, fixedPlan, pinLosses } from './scenarios.ts'
 
 const addNote = (world, plan, necessary) =>
-  addSteeringNote(
-    simulate(world, { plan }),
-    { necessary: new Set(necessary), shorteningLosses: 0, isComplete: true },
-    true,
-  )
+  addSteeringNote(simulate(world, { plan }), {
+    necessary: new Set(necessary),
+    shorteningLosses: 0,
+    isComplete: true,
+  })
 
 it('the note on what a plan needs is ignored once the plan or the code has changed', () => {
   const plan = addNote(createRounds(), { ...fixedPlan, network: pinLosses('n1', 'n2', 1) }, [

@@ -32,7 +32,7 @@ const calmPlan = { seed: '1', faults: [], conditions: [], operations: {} }
 const options = { budget: 20_000, stop: () => false }
 
 function minimize(world, inputs = {}) {
-  return minimizeSteps(world, { ...calmPlan, ...inputs }, 'fits', options)
+  return minimizeSteps(world, { ...calmPlan, ...inputs }, 'fits', options).shortest
 }
 
 const listSteps = (world, plan, kind) =>
@@ -86,7 +86,7 @@ describe('steering', { tags: 'slow' }, () => {
   })
 
   it('adds no pins to a failure whose slice is short', () => {
-    expect(minimize(createRounds(), { network: { latency: ms(1), pins: [] } })).toBeNull()
+    expect(minimize(createRounds(), { network: { latency: ms(1), pins: [] } })).toBeUndefined()
   })
 
   it.each([
@@ -249,5 +249,6 @@ it('losses do not replace a partition if the run gets no shorter', { tags: 'slow
     nodes: ['n1', 'n2', 'n3', 'administrator'],
   }
   const [{ property }] = simulate(world, { plan }).violations
-  expect(minimizeSteps(world, plan, property, { ...options, budget: 32_000 })).toBeNull()
+  const { faults, network } = shrink(world, plan, property).plan
+  expect([faults.map(({ fault }) => fault.type), network.pins]).toEqual([['partition'], []])
 })

@@ -10,6 +10,7 @@ import { nameMessage } from '../../../src/search/guided/glue/glue-steps.ts'
 import { GuidedSearch } from '../../../src/search/guided/guided-search.ts'
 import { sortByTime } from '../../../src/simulator/faults/generator.ts'
 import { BuiltCommand } from '../../front-ends/cli/built-command.ts'
+import objectStore from './object-store.ts'
 
 const timeout = 900_000
 const command = new BuiltCommand()
@@ -103,5 +104,19 @@ it.each(['prepare-twice', 'no-recovery', 'ignore-locks'] as const)(
     const { plan } = explainWithinBudget(planted, run.plan, run.violations[0].property, {})
     const { parameters: _, ...corrected } = plan
     expect(simulate(bank, { plan: corrected }).violations).toEqual([])
+  },
+)
+
+it.each([
+  ['an object store', objectStore, 6, 40],
+  ['the bank', plant('prepare-twice'), 41, 54],
+])(
+  'no faults are added to %s to hide steps that its report folds',
+  { timeout },
+  (_, subject, seed, stepsMax) => {
+    const { plan, violations } = simulate(subject, { seed })
+    const explanation = explainWithinBudget(subject, plan, violations[0].property, { others: [] })
+    expect(listFaultEntries(subject, explanation.plan)).toHaveLength(1)
+    expect(explanation.overview.steps.length).toBeLessThanOrEqual(stepsMax)
   },
 )

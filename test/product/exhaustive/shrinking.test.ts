@@ -7,6 +7,7 @@ import { recordSteps } from '../../../src/failures/steps/record-steps.ts'
 import { sliceSteps } from '../../../src/failures/steps/slice.ts'
 import { SliceRun } from '../../../src/failures/steps/slice-run.ts'
 import { toStepKey } from '../../../src/failures/steps/step.ts'
+import { minimizeSteps } from '../../../src/failures/steps/step-minimizer.ts'
 import { supportsSteps } from '../../../src/failures/trials/silence.ts'
 import { restrictToProperty } from '../../../src/failures/trials/trial-runner.ts'
 import type { Scenario } from '../../../src/simulator/simulation/scenario/scenario.ts'
@@ -46,10 +47,13 @@ it.each(paths)('the minimized failure of %s passes on the corrected code', async
   }
   const { property } = run.violations[0]!
   let trials = 0
-  const { plan } = shrink(scenario, run.plan, property, {
+  const shrunk = shrink(scenario, run.plan, property, {
     stop: () => ++trials > trialsMax,
-    stopSteering: () => false,
+    stopSteering: () => true,
   })
+  // Steering is the likeliest to lose the bug, so its plan is checked even if a report would not use it.
+  const limits = { budget: 30_000, violation: shrunk.run.violations[0]!, stop: () => false }
+  const { plan } = minimizeSteps(scenario, shrunk.plan, property, limits).shortest ?? shrunk
   const [buggy, fixed] = [scenario, corrected].map((each) =>
     restrictToProperty(selectVariant(each, plan), property),
   )

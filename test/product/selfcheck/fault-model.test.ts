@@ -37,6 +37,7 @@ import { addSchedule, addSteps } from '../../../src/failures/regression/record-s
 import { skipLatePins } from '../../../src/failures/regression/skipped-faults.ts'
 import { StepReplay } from '../../../src/failures/regression/step-replay.ts'
 import { Variations } from '../../../src/failures/regression/variations.ts'
+import { minimizeSteps } from '../../../src/failures/steps/step-minimizer.ts'
 import { ControlCheck } from '../../../src/failures/trials/control-check.ts'
 import { restrictToProperty } from '../../../src/failures/trials/trial-runner.ts'
 import { restrictPins } from '../../../src/search/fault-model/allowed-pins.ts'
@@ -93,13 +94,16 @@ function* listDerivedPlans(subject: Scenario, original: Plan): Produced {
   const { property } = violation
   const restrict = (plan: Plan) => restrictToProperty(selectVariant(subject, plan), property)
   const improved: Plan[] = []
-  const { plan, steering } = shrink(subject, original, property, {
+  const { plan } = shrink(subject, original, property, {
     stop: stopAfter(80),
-    stopSteering: stopAfter(80),
+    stopSteering: () => true,
     progress: (_size, _trials, better) => improved.push(better),
   })
   for (const each of improved) yield ['shrinking', each]
-  yield [steering ? 'steering' : 'shrinking', plan]
+  yield ['shrinking', plan]
+  const limits = { budget: 30_000, violation, stop: stopAfter(80) }
+  const { shortest, retimed } = minimizeSteps(subject, plan, property, limits)
+  for (const steered of [shortest, retimed]) if (steered) yield ['steering', steered.plan]
 
   const cuts: Plan[] = []
   const variant = restrict(original)

@@ -14,6 +14,7 @@ it('lightcone demo finds a stale read and explains it on one screen', {
       /write \[(\d)\].*answered by n\d, leader of term 2\)[\s\S]*read → \[(?!\1\b)\d?\].*answered by n\d, leader of term 1\)/,
     ),
   ])
+  expect(out).toMatch(/random delays → 0\n/)
   expect(out).toMatch(/◆ correct Raft would not send result/)
   const rows = out
     .trimEnd()
