@@ -47,8 +47,9 @@ it('a campaign during a backlog of work has a complete slice', {
   timeout: 600_000,
 }, () => {
   const text = explainStored('members')
-  expect(text).toContain('These steps suffice')
-  expect(text).toMatch(/has done apply \(15 times, until .*\): applied: 0 → 15; at .* voters/)
+  expect(text).toMatch(/needs 1 fault: .* crash n2/)
+  expect(text).toContain('These steps, with those that they count, suffice')
+  expect(text).toMatch(/has done apply \(16 times, until .*\): applied: 0 → 16; at .* voters/)
 })
 
 it('editors that diverge are shown with what was lost, and what followed', { tags: 'slow' }, () => {
