@@ -11,6 +11,7 @@ const chapters = readChapters(repository)
 const SEARCH_WEIGHTS = {
   Start: 1,
   Guides: 1,
+  'How-to': 0.9,
   Reference: 0.8,
   Internals: 0.4,
   Catalogue: 0.25,

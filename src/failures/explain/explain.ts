@@ -83,8 +83,10 @@ export interface Explanation {
   readonly after: PlanSize
   /** Whether everything in the plan was found to be necessary. */
   readonly minimal: boolean
-  /** @internal Many faults were each shown to be needed, so a larger budget is not advised. */
-  readonly isStalled?: boolean
+  /** @internal Whether shrinking has stopped early, before many faults were each shown to be needed. */
+  readonly advisesBudget: boolean
+  /** @internal See `NeededFaults`. */
+  readonly referencedEntries: readonly string[] | null
   /** Number of candidate plans that were run. */
   readonly trials: number
   /** The plan as human-readable lines, with numbered entries such as `fault#2`. */
@@ -281,7 +283,8 @@ function createExplanation(
     before: shrunk.before,
     after: shrunk.after,
     minimal: shrunk.minimal,
-    ...(needed.length > fewEntriesMax && { isStalled: true }),
+    advisesBudget: !shrunk.minimal && needed.length <= fewEntriesMax,
+    referencedEntries: investigation.referencedEntries,
     trials: shrunk.trials + investigation.trialCount + timingTrials.count,
     script: scriptLines.map(({ text }) => text),
     scriptLines,

@@ -150,14 +150,13 @@ function takeFirstLines(lines: readonly string[], linesMax: number): readonly st
 const unprovenEntriesMax = 4
 
 /** Lists the generated operations, and the faults and delays unless the account opens with all. */
-function formatNeededInputs({ scriptLines, necessary, overview, summary }: Explanation): string {
-  const opening = overview.introduction?.find((sentence) => sentence === summary[2])
-  const namesFaults = /^(?:It needs no|This run needs \d)(?!.*; and more)/.test(opening ?? '')
-  const referenced: readonly string[] = opening?.match(/\w+#\d+/g) ?? []
+function formatNeededInputs(explanation: Explanation): string {
+  const { scriptLines, necessary, overview, summary } = explanation
+  const referenced = overview.introduction?.includes(summary[2]!) && explanation.referencedEntries
   const isNecessary = ({ name }: ScriptLine) => necessary.includes(name!)
   const lines = [...groupBy(scriptLines, ({ kind }) => kind)].flatMap(([kind, entries]) => {
     if (kind === undefined) return entries
-    if (kind !== 'operation' && namesFaults)
+    if (kind !== 'operation' && referenced)
       return entries.filter(({ name }) => referenced.includes(name!))
     // Most pins and timers of a shortened run only order its steps.
     if (kind === 'pin' || kind === 'timer') return entries.filter(isNecessary)

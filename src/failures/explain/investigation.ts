@@ -54,6 +54,8 @@ export interface InvestigationOptions {
 }
 
 export interface Investigation {
+  /** See `NeededFaults`. */
+  readonly referencedEntries: readonly string[] | null
   /** The scenario with the parameter values that the plan drew. */
   readonly variant: Scenario
   /** The violated property; `undefined` for a thrown error. */
@@ -160,6 +162,7 @@ export function investigate(
   const stack = annotated.run.violations[0]?.stack ?? violation.stack
   const frame = findThrowingFrame(stack)
   const code = (frame && readLine?.(frame.path, frame.line)?.trim()) || null
+  const needed = describeNeededFaults(variant, plan, analysis, necessity)
   const facts = {
     violation: described,
     ...describeFailure(
@@ -171,11 +174,11 @@ export function investigate(
     source: frame?.location ?? null,
     thrown: annotated.thrown,
     historyEvidence,
-    neededFaults:
-      describeNeededFaults(variant, plan, analysis, necessity) + describeUnusualTimers(analysis),
+    neededFaults: needed.text + describeUnusualTimers(analysis),
     shorteningLosses: necessity.shorteningLosses,
   }
   return {
+    referencedEntries: needed.referenced,
     variant,
     checked,
     violation,

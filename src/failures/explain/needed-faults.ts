@@ -23,6 +23,12 @@ interface PlannedFault {
   readonly send?: Send | undefined
 }
 
+interface NeededFaults {
+  readonly text: string
+  /** The entries of the script that `text` names only by number; `null` if it omits a needed fault. */
+  readonly referenced: readonly string[] | null
+}
+
 const faultsNamedMax = 12
 const timingsNamedMax = 3
 
@@ -31,41 +37,41 @@ export function describeNeededFaults(
   plan: Plan,
   analysis: Analysis,
   { isComplete, isStopped }: Pick<Necessity, 'isComplete' | 'isStopped'>,
-): string {
+): NeededFaults {
   const { graph } = analysis
   const { necessary, harmless } = analysis.findings
   const faults = listFaults(scenario, plan, analysis).filter(({ name }) => !harmless.has(name))
   const isRandom = !plan.network
-  const timing = describeNeededTiming(analysis)
+  // A delay within its usual range is no fault, but the failure may need it all the same.
+  const timings = [...necessary].filter((name) => harmless.has(name))
+  const referenced = timings.length > timingsNamedMax ? [] : timings
+  const entries = joinPhrases(referenced) || `${timings.length} messages and timers`
+  const timing = timings.length > 0 ? ` It depends on the timing of ${entries}.` : ''
   if (faults.length === 0) {
     if (graph.steps.some(isFaultStep))
-      return `It needs no fault besides those that the code injects.${timing}`
+      return { text: `It needs no fault besides those that the code injects.${timing}`, referenced }
     const hasLosses = isRandom && graph.steps.some((step) => isFaulty(step, harmless))
-    return `It needs no fault${hasLosses ? " besides the network's timing and losses" : ''}.${timing}`
+    const besides = hasLosses ? " besides the network's timing and losses" : ''
+    return { text: `It needs no fault${besides}.${timing}`, referenced }
   }
   const needed = faults.filter(({ name }) => necessary.has(name))
   const periods = findLossPeriods(graph)
   const groups = groupBy(needed, ({ name, send }) => (send && periods.get(send)) ?? name)
   const phrases = [...groups.values()].map((group) => describeGroup(group, graph))
-  if (phrases.length === 0)
-    return isStopped
-      ? 'Time ran out before any fault was shown to be necessary; a larger budget, as in `lightcone explain --budget 5m`, may find out.'
+  if (phrases.length === 0) {
+    const text = isStopped
+      ? 'Time ran out before any fault was shown to be necessary; a larger budget may find out.'
       : `No single fault or delay of the counterexample is necessary; they ${isComplete ? 'may only change the timing' : 'replace each other'}.`
+    return { text, referenced: null }
+  }
   const { length } = phrases.splice(faultsNamedMax)
   if (length > 0) phrases.push('and more')
   // Removing any fault changes the later draws of a random network, which may hide the failure.
   const caveat = isRandom ? ' A fault may matter only because it shifts random message delays.' : ''
   // Each was shown to be needed among the others. Another run may fail with fewer.
   const count = `${isComplete ? '' : 'at least '}${pluralize(groups.size, 'fault')}`
-  return `This run needs ${count}: ${phrases.join('; ')}.${timing}${caveat}`
-}
-
-/** A delay within its usual range is no fault, but the failure may need it all the same. */
-function describeNeededTiming({ findings: { necessary, harmless } }: Analysis): string {
-  const names = [...necessary].filter((name) => harmless.has(name))
-  if (names.length === 0) return ''
-  const entries = names.length > timingsNamedMax ? `${names.length} entries` : joinPhrases(names)
-  return ` It depends on the timing in ${entries} of the counterexample.`
+  const text = `This run needs ${count}: ${phrases.join('; ')}.${timing}${caveat}`
+  return { text, referenced: length > 0 ? null : referenced }
 }
 
 /** The model checker lets a timer fire at any time, and its plans keep that. */

@@ -91,8 +91,8 @@ export function explainFailure(
         hasLooped ? loopNote : '',
       ])
       const offersSaving = call.offersSaving && !failing.isSaved
-      const isMinimal = hasLooped || explanation.minimal
-      const ending = { scenario, call, options, located, search, offersSaving, isMinimal }
+      const advisesBudget = !hasLooped && explanation.advisesBudget
+      const ending = { scenario, call, options, located, search, offersSaving, advisesBudget }
       return colorize(formatReport(record, { ...publication, ...ending }), palette)
     },
   }

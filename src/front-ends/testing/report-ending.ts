@@ -30,8 +30,8 @@ const tokenLengthMax = 2_000
 
 interface Ending extends Publication {
   readonly options: ReportOptions
-  /** Whether more time would not shrink the failure further. */
-  readonly isMinimal: boolean
+  /** Whether more time may shrink the failure further. */
+  readonly advisesBudget: boolean
   readonly scenario: Scenario
   readonly call: TestCall
   readonly located: LocatedSteps
@@ -54,7 +54,7 @@ export function formatReport(record: FailureRecord, ending: Ending): string {
     ? `commit ${[saved.path, saved.stub ?? []].flat().join(' and ')}`
     : isStorable && ending.offersSaving && 'add { save: true }, and commit the file'
   const lines = formatEnding({
-    found: formatFound(origin, options, 'options', ending.isMinimal),
+    found: formatFound(origin, options, 'options', ending.advisesBudget),
     replay: target && formatWithVariables(variables, listTestCommand(call.test)),
     debug: formatStepNote(located, call.test, variables),
     keep: problem ?? keep,

@@ -35,19 +35,6 @@ const gapHeadings = {
   off: 'Off by default',
 } as const
 
-/** Each continues "12 runs". */
-const searchPhrases: Readonly<Record<SearchKind, string>> = {
-  systematic: 'with faults at chosen calls',
-  dense: 'with long workloads and many faults',
-  race: 'with other orders of calls',
-  jitter: 'with other timing of sockets and timers',
-  'short-write': 'with partial writes to a full disk',
-  guided: 'of a search that aims faults',
-  rough: 'under heavier stress',
-  contested: 'with slow links',
-  long: 'with long workloads',
-}
-
 const namedCallsMax = 3
 
 /** A test that has run only its seeds and the usual searches passes silently. */
@@ -85,8 +72,9 @@ function describePassedRuns(kind: SearchKind, tally: Tally, coverage?: CallCover
     const faults = listFaultCounts(singleFaults, pairs).join(' and ')
     return [`${faults} at ${pluralize(calls.length, 'call')}`]
   }
-  const count = countRuns(tally, kind) - (tally[searchTraits[kind].counters.undecided] ?? 0)
-  return count > 0 ? [`${pluralize(count, 'run')} ${searchPhrases[kind]}`] : []
+  const { counters, subject } = searchTraits[kind]
+  const count = countRuns(tally, kind) - (tally[counters.undecided] ?? 0)
+  return count > 0 ? [`${pluralize(count, 'run')} with ${subject}`] : []
 }
 
 function listFaultCounts(singleFaults: number, pairs: number): string[] {

@@ -20,6 +20,8 @@ interface SearchTraits {
   readonly parseNumber: (seed: string | number) => number | null
   /** Names the run with this number for display. */
   readonly formatName: (number: number) => string
+  /** What these runs have, in the words of the guides. Continues "12 runs with" and "a search of". */
+  readonly subject: string
   /** Whether a failure is stored with its plan, and not replayed from its label. */
   readonly storesPlan: boolean
   /** The fields of a batch that count these runs. The parts of shards store them. */
@@ -36,6 +38,7 @@ export const searchTraits = {
     formatSeed: (number) => `systematic ${number}`,
     parseNumber: createParser(/^systematic (-?\d+)$/),
     formatName: () => 'a systematic run',
+    subject: 'faults at calls',
     storesPlan: true,
     counters: {
       runs: 'systematicRuns',
@@ -47,6 +50,7 @@ export const searchTraits = {
     formatSeed: formatDenseSeed,
     parseNumber: createParser(/^dense (-?\d+)$/),
     formatName: formatDenseSeed,
+    subject: 'long workloads and many faults',
     storesPlan: true,
     counters: { runs: 'denseRuns', undecided: 'undecidedDense', events: 'eventsOfDenseRuns' },
   },
@@ -54,6 +58,7 @@ export const searchTraits = {
     formatSeed: formatRaceSeed,
     parseNumber: createParser(/^race (-?\d+)(?:\.\d+)?$/),
     formatName: () => 'a race run',
+    subject: 'other orders of calls',
     storesPlan: true,
     counters: { runs: 'raceRuns', undecided: 'undecidedRace', events: 'eventsOfRaceRuns' },
   },
@@ -61,6 +66,7 @@ export const searchTraits = {
     formatSeed: formatJitterSeed,
     parseNumber: createParser(/^jitter (-?\d+)$/),
     formatName: formatJitterSeed,
+    subject: 'other timings of sockets and timers',
     storesPlan: true,
     counters: { runs: 'jitterRuns', undecided: 'undecidedJitter', events: 'eventsOfJitterRuns' },
   },
@@ -68,6 +74,7 @@ export const searchTraits = {
     formatSeed: formatShortWriteSeed,
     parseNumber: createParser(/^short-write (-?\d+)$/),
     formatName: formatShortWriteSeed,
+    subject: 'partial writes to a full disk',
     storesPlan: true,
     counters: {
       runs: 'shortWriteRuns',
@@ -79,6 +86,7 @@ export const searchTraits = {
     formatSeed: (number) => `game ${number}`,
     parseNumber: createParser(/^(?:game|guided run) (\d+)$/),
     formatName: (number) => `guided run ${number}`,
+    subject: 'faults at critical steps',
     storesPlan: true,
     counters: { runs: 'guidedRuns', undecided: 'undecidedGuided', events: 'eventsOfGuidedRuns' },
   },
@@ -86,6 +94,7 @@ export const searchTraits = {
     formatSeed: formatRoughSeed,
     parseNumber: parseRoughNumber,
     formatName: formatRoughSeed,
+    subject: 'harsher conditions',
     storesPlan: false,
     counters: { runs: 'roughRuns', undecided: 'undecidedRough', events: 'eventsOfRoughRuns' },
   },
@@ -93,6 +102,7 @@ export const searchTraits = {
     formatSeed: formatContestedSeed,
     parseNumber: parseContestedNumber,
     formatName: formatContestedSeed,
+    subject: 'slow links around a decision',
     storesPlan: false,
     counters: {
       runs: 'contestedRuns',
@@ -104,6 +114,7 @@ export const searchTraits = {
     formatSeed: formatLongSeed,
     parseNumber: createParser(/^long (-?\d+)$/),
     formatName: formatLongSeed,
+    subject: 'long workloads',
     storesPlan: true,
     counters: { runs: 'longRuns', undecided: 'undecidedLong', events: 'eventsOfLongRuns' },
   },

@@ -218,6 +218,6 @@ it('a latency within its usual range is no fault, but is named if the failure ne
   ]
   const plan = { ...fixedPlan, network: { latency: ms(1), pins } }
   expect(introduce(createStream('32', undefined, uniform(ms(1), ms(20))), plan)[0]).toMatch(
-    /^This run needs 1 fault: .*\. It depends on the timing in pin#2 of the counterexample\.$/,
+    /^This run needs 1 fault: .*\. It depends on the timing of pin#2\.$/,
   )
 })

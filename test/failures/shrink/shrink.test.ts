@@ -163,16 +163,16 @@ describe('shrink', () => {
 })
 
 it.each([
-  { faults: 8, isAnalysed: true, isStalled: undefined },
-  { faults: 9, isAnalysed: true, isStalled: true },
-  { faults: 9, isAnalysed: false, isStalled: undefined },
+  { faults: 8, isAnalysed: true, advisesBudget: true },
+  { faults: 9, isAnalysed: true, advisesBudget: false },
+  { faults: 9, isAnalysed: false, advisesBudget: true },
 ])('shrinking has stalled if over eight faults were shown to be needed: %j', (row) => {
   const limits = { stop: () => true, stopAnalysis: () => !row.isAnalysed }
-  const { minimal, isStalled } = explain(
+  const { minimal, advisesBudget } = explain(
     countedBoots,
     failingAfter(row.faults),
     fewBoots.name,
     limits,
   )
-  expect([minimal, isStalled]).toEqual([false, row.isStalled])
+  expect([minimal, advisesBudget]).toEqual([false, row.advisesBudget])
 })

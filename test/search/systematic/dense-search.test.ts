@@ -24,7 +24,7 @@ const run = (options: SimulatedOptions, timeoutsMax = 2) =>
 test('a failure of a dense run is shrunk, saved and replayed', { tags: 'slow' }, async () => {
   const { corpus, readPlans } = createCorpus()
   const error = await catchFailure(run({ corpus, title: 'dense' }))
-  expect(error.message).toContain('long workloads with many faults')
+  expect(error.message).toContain('long workloads and many faults')
   expect(readPlans()).toMatchObject([{ operations: { test: [1, 1, 1] }, faults: [{}, {}, {}] }])
   await expect(run({ corpus, title: 'dense' })).rejects.toThrow('still fails')
   expect((await catchFailure(run({ seed: error.seed }))).hash).toBe(error.hash)
@@ -85,6 +85,6 @@ test('check() has dense runs', { tags: 'slow' }, () => {
   const subject = scenario({ title: 'dense', nodes, faults, until: seconds(10) })
   const plan = plans(subject, { operations: { client: operations } })
   expect(() => check(subject, { plan, runs: 20, seed: 1, corpus: false })).toThrow(
-    'long workloads with many faults',
+    'long workloads and many faults',
   )
 })

@@ -165,7 +165,7 @@ async function explain(
     { ...foundBy, text: foundBy.text + alone },
     { budget, full },
     'flags',
-    explanation.minimal,
+    explanation.advisesBudget,
   )
   const ending: EndingLines = { found }
   const printEnding = () => console.log(`\n${formatEnding(ending)}`)

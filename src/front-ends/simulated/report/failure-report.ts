@@ -266,7 +266,7 @@ function createError(
     scenario,
     call: files,
     options,
-    isMinimal: explanation.minimal,
+    advisesBudget: explanation.advisesBudget,
     located,
     search: failure.search ?? {},
     offersSaving: failure.offersSaving && options.save !== true,

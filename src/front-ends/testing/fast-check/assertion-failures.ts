@@ -167,7 +167,7 @@ function createAssertionError(
     scenario,
     call,
     options,
-    isMinimal: true,
+    advisesBudget: false,
     located,
     search: { seed: options.seed },
     offersSaving: call.offersSaving && owner !== undefined && !isSaved,

@@ -1,7 +1,7 @@
 // The lines with which every report of a failure ends, in a test and on the command line: how the
 // failure was found, and how to replay, debug, keep and view it.
 
-import type { SearchKind } from '../../../search/runs/run-kinds.ts'
+import { searchTraits } from '../../../search/runs/run-kinds.ts'
 import { formatRunSubject, getOriginalSeed, parseRunName } from '../../../search/runs/run-name.ts'
 import type { Micros } from '../../../simulator/kernel/time.ts'
 
@@ -24,36 +24,24 @@ export interface EndingLines {
   viewer?: Line
 }
 
-const searchSubjects: Readonly<Record<SearchKind, string>> = {
-  systematic: 'faults at calls',
-  dense: 'long workloads with many faults',
-  race: 'other orders of calls',
-  jitter: 'other timings of sockets and timers',
-  'short-write': 'partial writes to a full disk',
-  guided: 'faults at critical steps',
-  rough: 'harsher conditions',
-  contested: 'slow links around a decision',
-  long: 'long workloads',
-}
-
 /** @param seed The seed label of the failing run. */
 export function describeOrigin(seed: string | number, details?: string): FailureOrigin {
   const label = getOriginalSeed(`${seed}`)
   const kind = parseRunName(label)?.kind
   if (kind === undefined) return { text: `Found with seed ${label}.`, details }
-  const text = `Found by a search of ${searchSubjects[kind]}.`
+  const text = `Found by a search of ${searchTraits[kind].subject}.`
   return { text, details: details ?? `${formatRunSubject(label)} fails.` }
 }
 
 /**
  * Formats the first line of an ending, with the flags or a test's options that show more.
- * @param isMinimal Whether more time would not shrink the failure further.
+ * @param advisesBudget Whether more time may shrink the failure further.
  */
 export function formatFound(
   { text, details }: FailureOrigin,
   { budget = 0, full }: { readonly budget?: Micros | undefined; readonly full?: boolean },
   syntax: 'flags' | 'options',
-  isMinimal = true,
+  advisesBudget = false,
 ): string {
   const seconds = Math.max(60, 3 * Math.ceil(budget / 1e6))
   const [fullOption, budgetOption] =
@@ -63,7 +51,7 @@ export function formatFound(
   return [
     text,
     full ? details : `Add ${fullOption} for every event.`,
-    !isMinimal && `With ${budgetOption} it may get smaller.`,
+    advisesBudget && `With ${budgetOption} it may get smaller.`,
   ]
     .filter(Boolean)
     .join(' ')

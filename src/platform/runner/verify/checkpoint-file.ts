@@ -73,6 +73,7 @@ const COMPATIBLE_VERSIONS = [
   '0.9.0',
   '0.10.0',
   '0.11.0',
+  '0.12.0',
 ]
 const DIGEST_BYTES = 32
 const MAX_HEADER_BYTES = 1 << 20

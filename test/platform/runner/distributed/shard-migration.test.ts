@@ -49,7 +49,9 @@ describe('the parts of 0.10.0', () => {
         },
       },
     ])
-    expect((await command.run(['merge', ...parts])).out).toContain('1,562 guided (289,155 events)')
+    expect((await command.run(['merge', ...parts])).out).toContain(
+      '1,562 runs of searches (289,155 events)',
+    )
   })
 
   test("read as the same results in today's format, and beside a part in it", async () => {

@@ -235,6 +235,6 @@ export default placementSuite((members) => {
   )
   const args = 'run slow-placement.ts --seeds 12 --stall 2s --jobs 1 --no-corpus'.split(' ')
   const { code, out } = await command.runInNewProcess(args)
-  expect(out).toContain('1 rough')
+  expect(out).toContain('12 seeds, 1 run of searches')
   expect(code).toBe(0)
 })

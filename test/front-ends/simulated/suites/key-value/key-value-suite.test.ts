@@ -146,7 +146,7 @@ describe('a pass', () => {
     const runs = await check(createSingleCopyStore(), { seeds: 5 })
     const suite = { adapter: {}, consistency: 'linearizable', tolerates: {} }
     expect(describePass(runs, suite, [])).toMatch(
-      /^Passed as 'linearizable': 5 seeds .*; 2 runs under heavier stress/,
+      /^Passed as 'linearizable': 5 seeds .*; 2 runs with harsher conditions/,
     )
   })
 
