@@ -1,6 +1,6 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { BuiltCommand } from '../../front-ends/cli/built-command.ts'
 import { extractExamples } from './examples.ts'
 import { expectExcerpt } from './excerpt.ts'
@@ -23,16 +23,21 @@ test('the test of Raft passes', { tags: 'slow' }, () => {
   expect(getOnlyTest(createVitestProject()(files, 'raft.test')).status).toBe('passed')
 })
 
-test("the command replays the failure of Raft's planted bug", { tags: 'slow' }, async () => {
+test("the command replays the failure of Raft's planted bug", { tags: 'slow' }, () => {
   const project = new BuiltCommand()
   const [withBug] = page.text.match(/raft\(\{ bug: .*?\)/)
   const changed = { ...files, 'raft.ts': files['raft.ts'].replace('raft()', withBug) }
-  const [report] = getOnlyTest(createVitestProject(project)(changed, 'raft.test')).failureMessages
+  const runTests = createVitestProject(project)
+  const [report] = getOnlyTest(runTests(changed, 'raft.test')).failureMessages
   expect(report).toContain('2 times, after 1 append')
-  const [, folder] = page.text.match(/npx lightcone replay (\S+)\/\*\.json/)
-  const saved = readdirSync(join(project.folder, folder)).map((name) => `${folder}/${name}`)
-  const { out } = await project.run(['replay', ...saved])
-  expect(out).toContain('linearizability is violated')
+  const [, shown] = page.text.match(/^ {4}LIGHTCONE_REPLAY=lc1_… (.*)/m)
+  const [, token, command] = report.match(/^Replay: LIGHTCONE_REPLAY=(\S+) (.*)/m)
+  expect(command).toBe(shown)
+  rmSync(join(project.folder, 'corpus'), { recursive: true })
+  vi.stubEnv('LIGHTCONE_REPLAY', token)
+  onTestFinished(() => vi.unstubAllEnvs())
+  const [replayed] = getOnlyTest(runTests({}, 'raft.test')).failureMessages
+  expect(replayed).toMatch(/2 times, after 1 append.*The given token fails/s)
 })
 
 test('the adapter is the example that key-value.test.ts runs', () => {
