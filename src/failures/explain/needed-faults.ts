@@ -60,7 +60,7 @@ export function describeNeededFaults(
   const phrases = [...groups.values()].map((group) => describeGroup(group, graph))
   if (phrases.length === 0) {
     const text = isStopped
-      ? 'Time ran out before any fault was shown to be necessary; a larger budget may find out.'
+      ? 'Time ran out before any fault was shown to be necessary; a larger budget, as in `lightcone explain --budget 5m`, may find out.'
       : `No single fault or delay of the counterexample is necessary; they ${isComplete ? 'may only change the timing' : 'replace each other'}.`
     return { text, referenced: null }
   }

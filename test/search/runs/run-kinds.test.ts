@@ -97,7 +97,12 @@ it('the totals of lightcone run have the runs and the events of every kind', asy
   const outcome = await runInTasks(createWithAllKinds(), seedsForAllKinds)
   const { batch } = outcome
   const decided = { ...outcome, decision: decideCampaign(outcome.scenario, batch) }
-  const totals = formatRunTotals({ scenarios: [outcome], outcomes: [decided], saved: [] })
+  const totals = formatRunTotals({
+    verbose: true,
+    scenarios: [outcome],
+    outcomes: [decided],
+    saved: [],
+  })
   for (const kind of searchKinds) expect(totals).toContain(`, ${countRuns(batch, kind)} ${kind}`)
   const events = searchKinds.reduce((sum, kind) => sum + countEvents(batch, kind), batch.events)
   expect(totals).toContain(`(${events.toLocaleString('en-US')} events)`)

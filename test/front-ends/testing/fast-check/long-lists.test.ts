@@ -7,8 +7,8 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { ms, races, seconds, serviceFaults } from '../../../../src/engine.ts'
 import { countListItems } from '../../../../src/front-ends/testing/fast-check/long-lists.ts'
 import { drawSample, drawWorkload } from '../../../../src/front-ends/testing/fast-check/sampling.ts'
-import { addTallies } from '../../../../src/search/campaign/batch.ts'
-import { formatLongRuns } from '../../../../src/search/campaign/long-runs.ts'
+import { mergeBatches } from '../../../../src/search/campaign/batch.ts'
+import { formatPass } from '../../../../src/search/campaign/pass-summary.ts'
 import { createCorpus } from '../temporary-corpus.ts'
 
 const step = fc.constantFrom('put', 'take')
@@ -137,7 +137,9 @@ describe('a long run that reaches until', () => {
     const diagnostics = { 'not-explored:long-runs': 'error' } as const
     await waitIfLong(body)
     await expect(run({ ...options, diagnostics }, body)).rejects.toThrow(/[1-3] of 3 long runs/)
-    expect(formatLongRuns(addTallies({ longRuns: 3, undecidedLong: 1 }))).toMatch(/^2 runs /)
+    expect(formatPass({ ...mergeBatches(), longRuns: 3, undecidedLong: 1 })).toContain(
+      '; 2 runs with long',
+    )
   })
 
   test.for([{}, { until: seconds(60), events: 100 }])(

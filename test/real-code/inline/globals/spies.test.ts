@@ -39,7 +39,9 @@ it("an earlier run's call does not hide a missing one", async () => {
     if (draw === firstDraw) spy()
     expect(spy.mock.calls).not.toEqual([])
   }
-  await expect(simulated({ seeds: 2, corpus: false, budget: 0 }, body)).rejects.toThrow(/Seed 2/)
+  await expect(simulated({ seeds: 2, corpus: false, budget: 0 }, body)).rejects.toThrow(
+    /Found with seed 2/,
+  )
 })
 
 it('no run sees the calls that real timers make between runs', async ({ onTestFinished }) => {

@@ -83,7 +83,9 @@ describe('the file calls of a program', () => {
     await expect(simulated(saving, body)).rejects.toThrow(
       /fs.readFile\(\/tmp\/settings.json\) is slow, and takes [345]\d ms longer/,
     )
-    await expect(simulated(saving, body)).rejects.toThrow(/saved.*hold `fs.readFile` #1 on app/is)
+    await expect(simulated(saving, body)).rejects.toThrow(
+      /hold `fs.readFile` #1 on app.*The saved failure/s,
+    )
   })
 
   it('have names without paths', async () => {
