@@ -159,7 +159,8 @@ function formatNeededInputs(explanation: Explanation): string {
     if (kind !== 'operation' && referenced)
       return entries.filter(({ name }) => referenced.includes(name!))
     // Most pins and timers of a shortened run only order its steps.
-    if (kind === 'pin' || kind === 'timer') return entries.filter(isNecessary)
+    if ((kind === 'pin' || kind === 'timer') && entries.length > unprovenEntriesMax)
+      return entries.filter(isNecessary)
     const shown = entries.filter((line, index) => index < unprovenEntriesMax || isNecessary(line))
     const rest = entries.length - shown.length
     return rest === 0 ? shown : [...shown, { kind, text: `… ${pluralize(rest, kind)} more` }]

@@ -71,7 +71,7 @@ export function describeNeededFaults(
   // Each was shown to be needed among the others. Another run may fail with fewer.
   const count = `${isComplete ? '' : 'at least '}${pluralize(groups.size, 'fault')}`
   const text = `This run needs ${count}: ${phrases.join('; ')}.${timing}${caveat}`
-  return { text, referenced: length > 0 ? null : referenced }
+  return { text, referenced: length > 0 || !isComplete ? null : referenced }
 }
 
 /** The model checker lets a timer fire at any time, and its plans keep that. */

@@ -7,7 +7,8 @@ import type { SearchOptions } from '../../platform/corpus/token.ts'
 import { locateSteps } from '../../platform/runner/debugger/step-methods.ts'
 import { describeOrigin, type FailureOrigin } from '../../platform/runner/reports/ending-text.ts'
 import { describeEndlessSilence } from '../../search/systematic/call-coverage.ts'
-import type { Plan } from '../../simulator/simulation/scenario/plan.ts'
+import { equal } from '../../simulator/data/equal.ts'
+import { type Plan, planOf } from '../../simulator/simulation/scenario/plan.ts'
 import type { Scenario } from '../../simulator/simulation/scenario/scenario.ts'
 import type { ReportOptions } from './failure-options.ts'
 import { FailurePublisher } from './failure-publisher.ts'
@@ -24,7 +25,7 @@ export interface FailingPlan {
   readonly scenario: Scenario
   readonly plan: Plan
   readonly property: string
-  /** By default, its seed has found it. */
+  /** Absent for a run that the test has made itself. */
   readonly found?: FailureOrigin
   /** Paragraphs that come before the ending. */
   readonly notes?: readonly string[]
@@ -63,7 +64,7 @@ export function explainFailure(
   publisher = announcePlan(failing),
 ): ExplainedFailure {
   const { scenario, plan, property, call, others, keepsPlan, search = {} } = failing
-  const { found = describeOrigin(plan.seed), notes = [] } = failing
+  const { found = describeGivenRun(failing), notes = [] } = failing
   const { budget, full = false } = options
   const explanation = publisher.shrink(scenario, plan, property, {
     isShrunk: keepsPlan,
@@ -96,6 +97,11 @@ export function explainFailure(
       return colorize(formatReport(record, { ...publication, ...ending }), palette)
     },
   }
+}
+
+function describeGivenRun({ scenario, plan }: FailingPlan): FailureOrigin {
+  const isOfSeed = equal(plan, planOf(scenario, plan.seed))
+  return isOfSeed ? describeOrigin(plan.seed) : { text: 'The given run fails.' }
 }
 
 const loopNote =

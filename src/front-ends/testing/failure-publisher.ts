@@ -175,7 +175,7 @@ export class FailurePublisher {
     const stored = this.save(record)
     // The page comes first, because its states and source code name further credentials.
     const link = page === null ? '' : this.writePage(record, page)
-    return { ...stored, link, ...this.filter.hide({ origin, paragraphs }) }
+    return { ...stored, link, ...this.filter.hide({ origin, paragraphs, problem: stored.problem }) }
   }
 
   private save(record: FailureRecord): Pick<Publication, 'saved' | 'problem' | 'isStorable'> {

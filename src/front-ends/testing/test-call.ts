@@ -47,7 +47,7 @@ export function formatFolderName(title: string): string {
 /** Lists the frames of a call from the user's code on, without those of lightcone. */
 export function listTestFrames(stack: CapturedStack): string[] {
   const frames = listUserAndPackageFrames(stack)
-  return frames.slice(frames.indexOf(findUserFrame(stack)!))
+  return frames.slice(Math.max(0, frames.indexOf(findUserFrame(stack)!)))
 }
 
 /** The fields of a failure that say where it comes from. */

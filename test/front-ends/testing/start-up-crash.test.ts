@@ -41,7 +41,9 @@ it.each([
 it('toUphold explains the crash of a scheduled job', () => {
   const nodes = { job: inlineProgram('setTimeout(() => process.exit(1), 60_000)') }
   const job = scenario({ title: 'Job', nodes, until: seconds(61) })
-  expect(() => expect(job).toUphold('no-crash', { seeds: 2, corpus: false })).toThrow('\nReplay: ')
+  expect(() => expect(job).toUphold('no-crash', { seeds: 2, corpus: false, full: true })).toThrow(
+    '2 of 2 seeds fail',
+  )
 })
 
 it('toUphold repeats only the first run of a program that crashes at start-up', () => {

@@ -62,7 +62,7 @@ describe('the saved failure of a scenario inside a test file', { tags: 'slow' },
   })
 
   it('is not replayed by a copy of a file that has stayed', () => {
-    expect(moved['copied/copied']!.errors).toContain('saved before')
+    expect(moved['copied/copied']!.errors).toContain('still fails')
     expect(moved['new/copied']!.errors).toBe('')
   })
 })

@@ -159,7 +159,11 @@ async function explain(
   console.log(wrapIndented(explanationText(explanation, { full }), width))
   const usedOtherSeed = explanation.instead !== null
   const requested = seed === null ? 'the given failure' : formatRunName(seed)
-  const foundBy = describeOrigin(explanation.original.seed)
+  // The plan of a file or token may come from anywhere, such as `verify`, whatever its seed.
+  const foundBy =
+    seed === null && !usedOtherSeed
+      ? { text: 'The given failure still fails.' }
+      : describeOrigin(explanation.original.seed)
   const alone = usedOtherSeed ? ` It shrinks better than ${requested}, which --alone explains.` : ''
   const found = formatFound(
     { ...foundBy, text: foundBy.text + alone },

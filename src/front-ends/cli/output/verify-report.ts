@@ -11,7 +11,9 @@ import {
 import { createFailureSource } from '../../../platform/corpus/host.ts'
 import { createReplayArgument } from '../../../platform/corpus/replay-argument.ts'
 import { encodeToken } from '../../../platform/corpus/token.ts'
+import { suggestStep } from '../../../platform/runner/debugger/step-request.ts'
 import type { ScenarioFile } from '../../../platform/runner/loader/scenario-files.ts'
+import { formatEnding } from '../../../platform/runner/reports/ending-text.ts'
 import type { VerifyResult } from '../../../platform/runner/workers/verify-worker.ts'
 import { formatCommand } from '../../../platform/shell-command.ts'
 import { adviseOnTimeouts } from '../../../search/verify/advice/retries.ts'
@@ -89,15 +91,27 @@ export function formatVerification(
       // A liveness counterexample is not shrunk.
       const origin = createFailureSource(file.name)
       const record = createFailureRecord(scenario, violation.plan, violation.property, origin)
-      lines.push(`  ${formatCommand('replay', createReplayArgument(encodeToken(record)))}`)
+      lines.push(formatEnding({ found, replay: formatReplayCommand(encodeToken(record)) }))
     }
   }
-  if (explanation !== null) {
-    if (!expectsViolation(scenario, explanation.violation.property))
-      lines.push('', explanationText(explanation), '')
-    lines.push(`  ${formatCommand('replay', createReplayArgument(createToken(file, explanation)))}`)
-  }
-  return lines
+  if (explanation === null) return lines
+  const replay = formatReplayCommand(createToken(file, explanation))
+  if (expectsViolation(scenario, explanation.violation.property))
+    return [...lines, `  Replay: ${replay}`]
+  const ending = formatEnding({
+    found,
+    replay,
+    debug: `add --step ${suggestStep(explanation.overview.steps)} to that command`,
+    keep: 'run that command with explain in place of replay, and commit the file',
+    viewer: 'add --report run.html to that command',
+  })
+  return [...lines, '', explanationText(explanation), '', ending]
+}
+
+const found = 'Found by model checking.'
+
+function formatReplayCommand(token: string): string {
+  return formatCommand('replay', createReplayArgument(token))
 }
 
 /** Lists the properties by verdict, unless the headline speaks for all of them. */

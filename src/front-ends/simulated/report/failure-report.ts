@@ -261,7 +261,7 @@ function createError(
   const unsavedReason = failure.shouldSave && outerProperty ? unsavedNote : failure.unsavedReason
   const message = formatReport(record, {
     ...publication,
-    problem: publication.problem ?? unsavedReason,
+    problem: publication.problem ?? filter.hide(unsavedReason),
     isStorable: publication.isStorable && failure.search !== null,
     scenario,
     call: files,

@@ -194,7 +194,7 @@ export function checkConformance(
   const reportPass = (result: SimulatedResult) => {
     const gaps = listOpenRequests(result.tried, tolerates)
     if (!tolerates.crashes)
-      gaps.push({ type: 'off', text: 'crashes', advice: 'set tolerates.crashes' })
+      gaps.push({ type: 'off', text: 'crashes', advice: 'set tolerates.crashes to true' })
     if (result.failingRuns.length === 0)
       console.log(formatPass(result.batch, { subject: `as '${problem}'`, gaps }))
     return result

@@ -117,6 +117,11 @@ describe('lightcone verify', () => {
     const [, token] = /npx lightcone replay (\S+)/.exec(out)!
     const replay = await command.run(['replay', token!])
     expect(replay.out).toMatch(/below 2/)
+    expect(out).toMatch(/\n\nFound by model checking\.\nReplay: .*\nDebug: .*\nKeep: .*\nViewer: /)
+    const explained = await command.run(['explain', token!, '--full'])
+    expect(explained.out).toMatch(
+      /Counterexample \(.*\nThe given failure still fails\..*Keep: {3}commit/s,
+    )
     expect(replay.code).toBe(1)
   })
 

@@ -26,6 +26,15 @@ const failure = messageOf(() =>
 )
 const token = /(lc1_[\w-]+)/.exec(failure)![1]!
 
+it('a run is said to come from its seed only if that gives its plan', { tags: 'slow' }, () => {
+  const seed = /Found with seed (\d+)/.exec(failure)![1]!
+  const plan = planOf(lock, seed)
+  const report = (plan) =>
+    messageOf(() => expect(simulate(lock, { plan })).toUphold(mutualExclusion))
+  expect(report(plan)).toContain(`Found with seed ${seed}.`)
+  expect(report({ ...plan, until: lock.until + 1 })).toContain('The given run fails.')
+})
+
 describe('a scenario', () => {
   it('that fails is explained on one screen', async () => {
     await expect(withoutTokens(failure)).toMatchFileSnapshot('lock-seeds.txt')

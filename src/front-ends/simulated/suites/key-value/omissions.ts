@@ -195,7 +195,7 @@ function explainOmission(
     return { type: 'untried', advice: `add ${method} to the adapter` }
   const option = options.find((name) => tolerates[name] === false)
   const type = option === 'crashes' ? 'off' : 'untried'
-  return { type, advice: option && `set tolerates.${option}` }
+  return { type, advice: option && `set tolerates.${option} to true` }
 }
 
 /** Some profiles have the name of a kind. */

@@ -135,11 +135,13 @@ describe('a pass', () => {
     }
     expect(await describeRuns('contention')).toMatchInlineSnapshot(`
       [
-        "Not tried: crashes; crashes of a majority; partitions; lost messages; duplicate messages; late messages; clock drift; power loss (set tolerates.powerLoss); pauses (set tolerates.pauses); deletions (add delete to the adapter); lists of members (add members to the adapter); other cluster sizes (set servers); membership changes (add addServer and removeServer to the adapter); 'restarts' (raise seeds, or select them with swarm.faults).",
+        "Not tried: crashes; crashes of a majority; partitions; lost messages; duplicate messages; late messages; clock drift; power loss (set tolerates.powerLoss to true); pauses (set tolerates.pauses to true); deletions (add delete to the adapter); lists of members (add members to the adapter); other cluster sizes (set servers); membership changes (add addServer and removeServer to the adapter); 'restarts' (raise seeds, or select them with swarm.faults).",
         "Off by default: servers that stay down (add 'crash' to tolerates.permanent); clock jumps (add 'clockJump' to tolerates.permanent).",
       ]
     `)
-    expect((await describeRuns('restarts'))[0]).toMatch(/^Not tried: power loss .* cas; /)
+    expect((await describeRuns('restarts'))[0]).toMatch(
+      /^Not tried: (?!crashes).*\bcas; .*power loss/,
+    )
   })
 
   it('counts its rough runs', { tags: 'slow' }, async () => {
