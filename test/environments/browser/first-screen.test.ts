@@ -189,15 +189,15 @@ test('a click in the diagram selects a step, and the diagram marks the step that
     return page.mouse.click((left + right) / 2, (top + bottom) / 2)
   }
   const selected: string[] = []
-  for (const pattern of [/^partition/, /^✗ write "x" \[4\]/, /^30$/]) {
+  for (const pattern of [/^partition/, /^✗ write "x" \[4\]/, /^35$/]) {
     await click(pattern)
     selected.push(await readSelected(page))
   }
-  expect(selected).toEqual(['28', '49', '30'])
+  expect(selected).toEqual(['32', '54', '35'])
   await page.keyboard.press('Shift+F')
-  expect(await readSelected(page)).toBe('28')
+  expect(await readSelected(page)).toBe('32')
   await page.keyboard.press('f')
-  expect(await readSelected(page)).toBe('30')
+  expect(await readSelected(page)).toBe('35')
   await page.keyboard.press('Home')
   await page.keyboard.press('ArrowDown')
   expect(await page.locator('.step-markers .current').textContent()).toBe('2')
@@ -207,7 +207,7 @@ test('a click in the diagram selects a step, and the diagram marks the step that
   expect(await page.locator('.failure').textContent()).toMatch(/needs 1 fault.*differs/)
   expect(await page.locator('body').innerText()).not.toMatch(/To shorten|suffice|├/)
   await page.getByText('How to read this page').click()
-  expect(await page.locator('.notation').innerText()).toMatch(/To shorten the run.*suffice/s)
+  expect(await page.locator('.notation').innerText()).toMatch(/These steps suffice/)
   for (const colorScheme of ['dark', 'light'] as const) {
     await page.emulateMedia({ colorScheme })
     expect(await findSeriousIssues(page)).toEqual([])
