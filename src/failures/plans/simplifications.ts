@@ -121,6 +121,8 @@ export function listSimplerPins(pin: Pin): Pin[] {
   const variants: Pin[] = []
   const { damage, ...undamaged } = pin
   if (damage !== undefined) variants.push(undamaged)
+  // A loss often has the same effect, and unlike damage it lets a run be steered and sliced.
+  if (damage === 'detected') variants.push({ ...undamaged, arrivals: pin.arrivals.slice(1) })
   if (pin.arrivals.length > 1)
     for (const [copy] of pin.arrivals.entries())
       variants.push({ ...pin, arrivals: pin.arrivals.toSpliced(copy, 1) })

@@ -153,7 +153,9 @@ export class FaultModel {
 
   /** Whether a pin may be replaced by `variant`. */
   allowsPinChange(current: Pin, variant: Pin): boolean {
-    const { latencyMin, latencyMax } = this.links.get(current)
+    const { latencyMin, latencyMax, isLossy } = this.links.get(current)
+    if (variant.arrivals.length === 0)
+      return isLossy || this.deliveries.getLimitsUnder(current, []).loss !== null
     const range: Span = [latencyMin, latencyMax]
     return (
       variant.arrivals.length < current.arrivals.length ||

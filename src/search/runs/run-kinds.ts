@@ -86,7 +86,7 @@ export const searchTraits = {
     formatSeed: (number) => `game ${number}`,
     parseNumber: createParser(/^(?:game|guided run) (\d+)$/),
     formatName: (number) => `guided run ${number}`,
-    subject: 'faults at critical steps',
+    subject: 'targeted faults',
     storesPlan: true,
     counters: { runs: 'guidedRuns', undecided: 'undecidedGuided', events: 'eventsOfGuidedRuns' },
   },

@@ -178,7 +178,7 @@ test('a violation stops the clock, is explained, and is saved as a regression te
   const [download] = await Promise.all([page.waitForEvent('download'), click('Save')])
   command.write('failure.json', readFileSync(await download.path(), 'utf8'))
   const { out } = await command.run(['explain', 'failure.json'])
-  expect(out).toContain('to be replayed first from now on')
+  expect(out).toMatch(/^Keep: {3}commit corpus/m)
   const [plan] = await Promise.all([page.waitForEvent('download'), click('Save the plan')])
   expect(JSON.parse(readFileSync(await plan.path(), 'utf8')).until).toBe(stoppedAt)
   await click('Shrink and explain')

@@ -89,6 +89,7 @@ describe('simplerPins', () => {
     }
     const variants = listSimplerPins(pin)
     expect(variants).toContainEqual({ from: 'n1', to: 'n2', nth: 3, arrivals: [12_345, 99_999] })
+    expect(variants).toContainEqual({ from: 'n1', to: 'n2', nth: 3, arrivals: [99_999] })
     expect(variants).toContainEqual({ ...pin, arrivals: [12_345] })
     expect(variants).toContainEqual({ ...pin, arrivals: [12_345, ms(100)] })
   })

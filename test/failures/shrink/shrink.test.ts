@@ -176,3 +176,28 @@ it.each([
   )
   expect([minimal, advisesBudget]).toEqual([false, row.advisesBudget])
 })
+
+it.for([
+  [100_000, []],
+  [0, [expect.any(Number)]],
+])('with a loss of %i in a million, a damaged message has the arrivals %j', ([loss, arrivals]) => {
+  const peer = defineNode('peer', {
+    initial: () => ({ hasHeard: false }),
+    boot: (_state, ctx) => ctx.send(ctx.self === 'a' ? 'b' : 'a', { type: 'hello' }),
+    on: {
+      hello(state) {
+        state.hasHeard = true
+      },
+    },
+  })
+  const noisy = scenario({
+    title: 'Noise',
+    nodes: { a: peer(), b: peer() },
+    network: { corruption: 100_000, loss },
+    until: ms(100),
+    holds: [eventually('all hear', peer, (peers) => peers.every(({ hasHeard }) => hasHeard))],
+  })
+  const pins = [{ from: 'a', to: 'b', nth: 1, arrivals: [ms(1)], damage: 'detected' }]
+  const given = { ...planOf(noisy, 1), network: { latency: ms(1), pins } }
+  expect(shrink(noisy, given, 'all hear').plan.network.pins).toMatchObject([{ arrivals }])
+})

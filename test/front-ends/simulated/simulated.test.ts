@@ -99,9 +99,7 @@ describe('a failure', () => {
     onTestFinished(() => rmSync(corpus, { recursive: true }))
     const options = { faults: rare, until: seconds(1), corpus, title: 'torn', budget: 0 }
     const { message } = await catchFailure(simulated(options, createBody('now')))
-    expect(message).toMatch(
-      /returned false\n[\s\S]+\nFound by a search of faults at critical steps/,
-    )
+    expect(message).toMatch(/returned false\n[\s\S]+\nFound by a search of targeted faults/)
 
     // The guided run's own plan ends at the violation, and must find a later one too.
     const path = join(corpus, `${readdirSync(corpus, { recursive: true }).at(-1)}`)

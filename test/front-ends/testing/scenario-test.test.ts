@@ -444,7 +444,7 @@ describe('the front ends', { tags: 'slow' }, () => {
     ['a field of a handle', 'Read value.isLeader'],
     ['a bare expect in the body', 'without a matcher'],
     ['a done callback', 'no done callback'],
-    ['a hidden failure of a guided run', 'a search of faults at critical steps'],
+    ['a hidden failure of a guided run', 'a search of targeted faults'],
   ])('do not pass %s', ([test, text]) => {
     expect(findPrinted(test)).toContain(text)
   })

@@ -1,6 +1,6 @@
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { BuiltCommand } from '../../front-ends/cli/built-command.ts'
 import { extractExamples } from './examples.ts'
 import { expectExcerpt } from './excerpt.ts'
@@ -27,15 +27,15 @@ test("the command replays the failure of Raft's planted bug", { tags: 'slow' }, 
   const project = new BuiltCommand()
   const [withBug] = page.text.match(/raft\(\{ bug: .*?\)/)
   const changed = { ...files, 'raft.ts': files['raft.ts'].replace('raft()', withBug) }
-  const runTests = createVitestProject(project)
+  const variables = {}
+  const runTests = createVitestProject(project, variables)
   const [report] = getOnlyTest(runTests(changed, 'raft.test')).failureMessages
   expect(report).toContain('2 times, after 1 append')
   const [, shown] = page.text.match(/^ {4}LIGHTCONE_REPLAY=lc1_… (.*)/m)
   const [, token, command] = report.match(/^Replay: LIGHTCONE_REPLAY=(\S+) (.*)/m)
   expect(command).toBe(shown)
   rmSync(join(project.folder, 'corpus'), { recursive: true })
-  vi.stubEnv('LIGHTCONE_REPLAY', token)
-  onTestFinished(() => vi.unstubAllEnvs())
+  variables.LIGHTCONE_REPLAY = token
   const [replayed] = getOnlyTest(runTests({}, 'raft.test')).failureMessages
   expect(replayed).toMatch(/2 times, after 1 append.*The given token fails/s)
 })

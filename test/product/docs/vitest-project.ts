@@ -6,7 +6,7 @@ import { BuiltCommand } from '../../front-ends/cli/built-command.ts'
 import { builtPackage } from '../../front-ends/cli/built-package.ts'
 
 /** Returns a function that writes files to a user's project, and gives vitest's results for them. */
-export function createVitestProject(project = new BuiltCommand()) {
+export function createVitestProject(project = new BuiltCommand(), variables = {}) {
   onTestFinished(() => project.remove())
   project.link('node_modules/lightcone', builtPackage())
   project.write(
@@ -21,7 +21,7 @@ export function createVitestProject(project = new BuiltCommand()) {
     rmSync(report, { force: true })
     const args = ['run', '--reporter=json', `--outputFile=${report}`, ...filters]
     const vitest = [resolve('node_modules/vitest/vitest.mjs'), ...args]
-    const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: undefined }
+    const env = { ...process.env, ...variables, NO_COLOR: '1', FORCE_COLOR: undefined }
     spawnSync(process.execPath, vitest, { cwd: project.folder, env })
     return JSON.parse(readFileSync(report, 'utf8'))
   }

@@ -92,7 +92,7 @@ describe('lightcone run --strategy', () => {
     const found = await command.run(['run', 'raft/compares-length', '--seeds', '300'])
     expect(found.code).toBe(1)
     expect(found.out).toMatch(
-      /raft\/compares-length: 'leader completeness' does not hold.*faults at critical steps/s,
+      /raft\/compares-length: 'leader completeness' does not hold.*targeted faults/s,
     )
     const [, path] = /npx lightcone replay (corpus\/\S+)/.exec(found.out) ?? []
     const replayed = await command.run(['replay', path!])

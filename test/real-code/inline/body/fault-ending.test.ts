@@ -158,7 +158,7 @@ test('a guided run reports a failure that remains when such messages are release
     const lateIds = arrivals.filter(({ delay }) => delay > 100).map(({ id }) => id)
     expect(lateIds.length - new Set(lateIds).size).toBeLessThan(10)
   }).catch((error) => error)
-  expect(message).toContain('a search of faults at critical steps')
+  expect(message).toContain('a search of targeted faults')
   // The faults stop after 2 s, and `sim.endFaults` resolves 2 s later.
   expect(Math.max(...plan.pins.flatMap(({ arrivals }) => arrivals))).toBeLessThan(seconds(4))
 })

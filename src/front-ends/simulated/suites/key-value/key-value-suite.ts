@@ -83,7 +83,7 @@ export function checkKeyValue(
   const reportPass = (result: SimulatedResult) => {
     if (result.failingRuns.length > 0) return result
     reportDiagnostics(shared, listPassErrors(result.tried, suite))
-    console.log(describePass(result, suite, allowed))
+    console.log(describePass(result, suite, allowed, swarm?.faults !== undefined))
     if (result.length > 1) reportDiagnostics(shared, listPassWarnings(result, result.tried, suite))
     return result
   }

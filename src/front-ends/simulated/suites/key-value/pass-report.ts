@@ -24,11 +24,15 @@ export const runNotes = {
 
 const hasNote = ({ stats }: Run, label: string) => label in stats.notes
 
-/** @param faults The episodes and profiles that apply to the store. */
+/**
+ * @param faults The episodes and profiles that apply to the store.
+ * @param isNarrowed Whether the test has selected some of them.
+ */
 export function describePass(
   result: SimulatedResult,
   suite: Suite,
   faults: readonly string[],
+  isNarrowed = false,
 ): string {
   const { tried } = result
   const runs = result.filter((run) => !hasNote(run, runNotes.skipped))
@@ -48,7 +52,11 @@ export function describePass(
     getMembersCoverage(tried) === 'some' &&
       'the members at servers that reported none, or after an unfinished change',
   ]
-  const advice = 'raise seeds, or select them with swarm.faults'
+  const patterns: Gap = {
+    type: 'untried',
+    text: `${undrawn.length} of the suite's ${new Set(faults).size} patterns of faults`,
+    advice: isNarrowed ? 'leave out swarm.faults' : 'raise seeds',
+  }
   return formatPass(result.batch, {
     subject: `as '${suite.consistency}'`,
     seeds: `${pluralize(runs.length, 'seed')} with ${joinPhrases(sizes)} servers and ${pluralize(answered, 'successful request')}`,
@@ -57,7 +65,7 @@ export function describePass(
       ...listOpenRequests(tried, suite.tolerates),
       ...unchecked.flatMap((text): Gap[] => (text ? [{ type: 'unchecked', text }] : [])),
       ...listOmissions(tried, suite),
-      ...undrawn.map((name): Gap => ({ type: 'untried', text: `'${name}'`, advice })),
+      ...(undrawn.length > 0 ? [patterns] : []),
     ],
   })
 }

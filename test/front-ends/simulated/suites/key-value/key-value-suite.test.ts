@@ -135,7 +135,7 @@ describe('a pass', () => {
     }
     expect(await describeRuns('contention')).toMatchInlineSnapshot(`
       [
-        "Not tried: crashes; crashes of a majority; partitions; lost messages; duplicate messages; late messages; clock drift; power loss (set tolerates.powerLoss to true); pauses (set tolerates.pauses to true); deletions (add delete to the adapter); lists of members (add members to the adapter); other cluster sizes (set servers); membership changes (add addServer and removeServer to the adapter); 'restarts' (raise seeds, or select them with swarm.faults).",
+        "Not tried: crashes; crashes of a majority; partitions; lost messages; duplicate messages; late messages; clock drift; power loss (set tolerates.powerLoss to true); pauses (set tolerates.pauses to true); deletions (add delete to the adapter); lists of members (add members to the adapter); other cluster sizes (set servers); membership changes (add addServer and removeServer to the adapter); 1 of the suite's 2 patterns of faults (raise seeds).",
         "Off by default: servers that stay down (add 'crash' to tolerates.permanent); clock jumps (add 'clockJump' to tolerates.permanent).",
       ]
     `)
@@ -158,8 +158,8 @@ describe('a pass', () => {
     const runs = await check({ ...createSingleCopyStore(), consistency: 'eventual' }, { seeds: 2 })
     const tried = new Set([...skipped.tried, ...runs.tried])
     const both = Object.assign([...skipped, ...runs], { tried, batch: runs.batch })
-    expect(describePass(both, suite, ['lossy'])).toMatch(
-      /2 seeds.*Not checked: the copies.*'lossy' \(raise seeds/s,
+    expect(describePass(both, suite, ['lossy'], true)).toMatch(
+      /2 seeds.*Not checked: the copies.*1 of the suite's 1 patterns of faults \(leave out swarm.faults/s,
     )
   })
 
