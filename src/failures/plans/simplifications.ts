@@ -121,7 +121,7 @@ export function listSimplerPins(pin: Pin): Pin[] {
   const variants: Pin[] = []
   const { damage, ...undamaged } = pin
   if (damage !== undefined) variants.push(undamaged)
-  // A loss often has the same effect, and unlike damage it lets a run be steered and sliced.
+  // Unlike damage, a loss lets a run be steered and sliced.
   if (damage === 'detected') variants.push({ ...undamaged, arrivals: pin.arrivals.slice(1) })
   if (pin.arrivals.length > 1)
     for (const [copy] of pin.arrivals.entries())

@@ -154,6 +154,10 @@ export class FaultModel {
   /** Whether a pin may be replaced by `variant`. */
   allowsPinChange(current: Pin, variant: Pin): boolean {
     const { latencyMin, latencyMax, isLossy } = this.links.get(current)
+    const losesDamagedCopy =
+      current.damage !== variant.damage && variant.arrivals.length < current.arrivals.length
+    // The bug may be in that handler, and its fix need not survive a loss.
+    if (losesDamagedCopy && this.handlesDamage(current.to)) return false
     if (variant.arrivals.length === 0)
       return isLossy || this.deliveries.getLimitsUnder(current, []).loss !== null
     const range: Span = [latencyMin, latencyMax]
@@ -161,6 +165,11 @@ export class FaultModel {
       variant.arrivals.length < current.arrivals.length ||
       variant.arrivals.every((delay, copy) => isNoFurtherOut(delay, current.arrivals[copy]!, range))
     )
+  }
+
+  private handlesDamage(node: string): boolean {
+    const { nodes, versions } = this.scenario
+    return [nodes[node], ...Object.values(versions)].some((spec) => spec?.definition.corrupted)
   }
 
   /**

@@ -178,11 +178,13 @@ it.each([
 })
 
 it.for([
-  [100_000, []],
-  [0, [expect.any(Number)]],
-])('with a loss of %i in a million, a damaged message has the arrivals %j', ([loss, arrivals]) => {
+  ['becomes a lost one', 100_000, undefined, []],
+  ['stays if its link loses none', 0, undefined, [expect.any(Number)]],
+  ['stays if its receiver handles damage', 100_000, () => {}, [expect.any(Number)]],
+])('a damaged message %s', ([, loss, corrupted, arrivals]) => {
   const peer = defineNode('peer', {
     initial: () => ({ hasHeard: false }),
+    corrupted,
     boot: (_state, ctx) => ctx.send(ctx.self === 'a' ? 'b' : 'a', { type: 'hello' }),
     on: {
       hello(state) {
