@@ -44,7 +44,7 @@ export function zipAnswers(store: AnswerStore, names: readonly string[]): Uint8A
   for (const { name, value } of storage.list('answer'))
     if (value.text !== null) files.set(getAnswerPath({ name }), value.text)
   for (const { name, detail, value } of storage.list('version')) {
-    const reason = store.hasPassed(name, detail) ? 'passed' : value.reason
+    const reason = store.hasEverPassed(name, detail) ? 'passed' : value.reason
     if (value.text !== store.getAnswer(name))
       files.set(`earlier-versions/${name}-${detail}-${reason}-${value.at}.txt`, value.text)
   }

@@ -161,6 +161,13 @@ export class AnswerStore {
     return this.storage.get('passed', name, this.formatPassDetail(name, digest)) === true
   }
 
+  /** Unlike `hasPassed`, it also counts the graders of earlier releases and editions. */
+  hasEverPassed(name: string, digest: string): boolean {
+    return this.storage
+      .list('passed')
+      .some((entry) => entry.name === name && entry.value && entry.detail.startsWith(`${digest}-`))
+  }
+
   private formatPassDetail(name: string, digest: string): string {
     return `${digest}-${this.exercises.get(name)?.graderDigest}`
   }
