@@ -123,8 +123,8 @@ describe('the option jobs', { tags: ['slow', 'posix'] }, () => {
 
     it('prints the same coverage and diagnostics', () => {
       const listLines = ({ out, err }: Outcome) =>
-        (out + err).match(/^(Warning|Note|Accepted|loaded|\d+ calls).*/gm)
-      expect(listLines(one)?.join()).toMatch(/HELLO.*survived.*console.assert/)
+        (out + err).match(/^(Warning|Note|Accepted|loaded|Passed|Not |Off by).*/gm)
+      expect(listLines(one)?.join()).toMatch(/HELLO.*faults at \d+ calls.*console.assert/)
       expect(listLines(three)).toEqual(listLines(one))
     })
 

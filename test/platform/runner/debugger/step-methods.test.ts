@@ -32,7 +32,7 @@ function findReplayCommand(output: string): string {
 
 /** Returns the command that a report suggests, with another step. */
 function findStepCommand(output: string, step: number): string {
-  if (output.includes('with --step')) return `${findReplayCommand(output)} --step ${step}`
+  if (output.includes('add --step')) return `${findReplayCommand(output)} --step ${step}`
   return `LIGHTCONE_STEP=${step} ${findReplayCommand(output)}`
 }
 
