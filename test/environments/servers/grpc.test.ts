@@ -218,7 +218,7 @@ describe('a report', () => {
     getReport({ seed: 1, network: { connections: { realistic: true } } }, async (sim) => {
       await body(sim)
       throw new Error('the end')
-    }).then((report) => report.split(/^(?:Inputs of this run|Found with)/m)[0])
+    }).then((report) => report.split(/Inputs of this run|Found with/)[0])
 
   it('matches replies that overtake each other to their calls', async () => {
     const report = await fail((sim) => {

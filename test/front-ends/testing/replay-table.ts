@@ -212,7 +212,7 @@ export function declareReplayTable(runner: Runner, getPackages: () => string): v
         })`
       writeFileSync(join(checkout, file), source)
       const [, replay] = /Replay: (.*)/.exec(run(`SEEDS=50 ${command} -t "given run"`).output)!
-      expect(run(replay!).output).toMatch(/The saved failure[\s\S]*Replay: /)
+      expect(run(replay!).output).toMatch(/The given token fails.*\nReplay: /)
     })
 
   if (runner === 'node')

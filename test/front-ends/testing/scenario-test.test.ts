@@ -455,7 +455,7 @@ describe('the front ends', { tags: 'slow' }, () => {
   })
 
   it('print the calls that a pass of check covered', () => {
-    expect(failures[0]).toMatch(/Passed 'Greetings': \d+ generated runs; .* at 2 calls/)
+    expect(failures[0]).toMatch(/Passed 'Greetings': 1 generated run; \d+ faults at 2 calls/)
   })
 
   it.for([

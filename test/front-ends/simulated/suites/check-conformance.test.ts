@@ -147,7 +147,7 @@ describe('under faults', { tags: 'slow' }, () => {
       checkConformance('sync', createGossipSet('no tombstones'), only('none')),
     )
     expect(message).toMatch(/^'a removed item does not return' is violated/)
-    expect(message).toMatch(/to 2 operations/)
+    expect(message.match(/operation#\d+/g)).toEqual(['operation#1', 'operation#2'])
   })
 
   const overHttp = (env) => ({

@@ -21,7 +21,7 @@ it('does not build a scenario with --param for each batch of runs', {
     ...['run', 'counted.ts', '--param', 'size=2'],
     ...['--seeds', '70', '--jobs', '1', '--no-corpus'],
   ])
-  expect(out).toContain('guided')
+  expect(out).toContain('runs of searches')
   // There are about 20 batches. Each thread that takes part loads the file, and builds it again.
   const buildCount = `${out}${err}`.match(/built/g)?.length
   expect(buildCount).toBeGreaterThan(0)
