@@ -36,7 +36,9 @@ describe('a failure at the deadline', { tags: 'slow' }, () => {
     }
     const { message } = await shrinkFailure({ ...store, start }, { swarm })
     expect(message).toContain('after 30 s without new faults')
-    expect(message).toMatch(/to 2 operations.*drop messages from the leader/s)
+    expect(message).toMatch(
+      /operation#1: test: drop messages from the leader.*\n {2}operation#2: .*\n\n/,
+    )
   })
 })
 

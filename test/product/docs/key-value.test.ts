@@ -21,17 +21,16 @@ const stores = [
     example: 'key-value',
     blocks: quorumBlocks,
     findingCount: 1,
-    summary: `The store passes as 'linearizable': …
-No request to a healthy server stayed open.
-Not tried: crashes (tolerates.crashes), …, cas, deletions, lists of members, disk errors, other cluster sizes (servers) and membership changes.`,
+    summary: `Passed as 'linearizable': 2 seeds with … successful requests…
+Not tried: … (add cas to the adapter); … other cluster sizes (set servers); membership changes …
+Off by default: crashes, … (set tolerates.crashes to true)`,
   },
   {
     example: 'ring',
     blocks: ringBlocks,
     findingCount: 2,
-    summary: `The store passes as 'linearizable': …
-Changes of membership: … completed.
-Not tried: …, fewer members than at the start and requests to removed servers.`,
+    summary: `Passed as 'linearizable': … of membership.
+…Not tried: … fewer members than at the start; requests to removed servers`,
   },
 ].map((store) => {
   const shipped = ['server.mjs', 'check.mjs'].map((name) => ({

@@ -5,6 +5,7 @@ import { lateMessages, ms, type Plan, partitions } from 'lightcone'
 import { type Sim, simulated } from 'lightcone/inline'
 import { expect, test } from 'vitest'
 import { findDisallowedFault } from '../../../src/failures/regression/disallowed-fault.ts'
+import { listShrunkPlans } from '../../../src/failures/shrink/shrink.ts'
 import { recordSteps } from '../../../src/failures/steps/record-steps.ts'
 import { sliceSteps } from '../../../src/failures/steps/slice.ts'
 import { SliceRun } from '../../../src/failures/steps/slice-run.ts'
@@ -68,25 +69,33 @@ async function checkProtocol(protocol: Protocol, firstSeed: number) {
   const reportOfFix = await run(false, 5)
   if (reportOfFix !== undefined) names.push('the fix fails')
   const alarms: Alarm[] = names.map((name) => ({ name, detail: [report, reportOfFix] }))
-  return { report, plan, alarms }
+  return { report, original, alarms }
 }
 
 const protocols = Object.keys(classProtocols) as Protocol[]
 const slow = { tags: 'slow', timeout: 0 } as const
 
-test.for([
-  { protocol: 'backoff', seed: 38, movesTimers: true },
-  { protocol: 'lease', seed: 1, movesTimers: false },
-] as const)(
-  'the fix of a $protocol passes its slice',
-  slow,
-  async ({ protocol, seed, movesTimers }) => {
-    const { report, plan, alarms } = await checkProtocol(protocol, seed)
-    expect(alarms).toEqual([])
-    expect(report).toContain('suffice for the failure')
-    expect('draws' in plan).toBe(movesTimers)
-  },
-)
+test('the fix of a lease passes its slice', slow, async () => {
+  const { report, alarms } = await checkProtocol('lease', 1)
+  expect(alarms).toEqual([])
+  expect(report).toContain('suffice for the failure')
+})
+
+test('the fix of a backoff passes its slice, also of a plan that moves timers', slow, async () => {
+  const { report, original, alarms } = await checkProtocol('backoff', 38)
+  expect(alarms).toEqual([])
+  expect(report).toContain('suffice for the failure')
+  // The report takes another plan, which has fewer faults.
+  const createBody = (hasBug: boolean) => (sim: Sim) => classProtocols.backoff(sim, hasBug)
+  const plan = await withScenario({ faults }, createBody(true), (inline) => {
+    const scenario = restrictToProperty(inline.scenario, 'no-crash')
+    inline.timerModels.learn(scenario, original)
+    const results = listShrunkPlans(scenario, original, 'no-crash', {})
+    return results.find((result) => 'draws' in result.plan).plan
+  })
+  expect(await checkSlice('backoff', plan, original)).toEqual([])
+  await simulated({ faults, plan, corpus: false, diagnostics: 'off' }, createBody(false))
+})
 
 test.for(listCaseSeeds(60))('the slice of seed %i raises no alarm', slow, (seed) =>
   requireNoAlarm(

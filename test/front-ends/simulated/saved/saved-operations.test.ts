@@ -49,8 +49,8 @@ it('a failure is not saved if its arbitrary cannot generate it again', {
 })
 
 it('the reason why it is not saved hides credentials', { tags: 'slow' }, async () => {
-  let count = 0
-  const operations = fc.tuple(digits.map(() => `postgres://app:madeUpPw9f8e7d6c5b@db/${count++}`))
+  let count = 0n
+  const operations = fc.tuple(digits.map(() => ['postgres://app:madeUpPw9f8e7d6c5b@db/x', count++]))
   const { corpus } = createCorpus()
   const { message } = await simulated({ operations, corpus }, () => expect.fail()).catch((it) => it)
   expect(message).toMatch(/^Keep: .*postgres:..app:<secret/m)

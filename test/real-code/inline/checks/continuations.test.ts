@@ -23,7 +23,7 @@ describe('work that the body does not await', () => {
       declareEcho(sim)
       return [99].map(async (value) => expect(await wait(sim)).toBe(value))
     }
-    await expect(runOnce(body, { budget: 0 })).rejects.toThrow(/to be 99[\s\S]*Seed 1/)
+    await expect(runOnce(body, { budget: 0 })).rejects.toThrow(/to be 99[\s\S]*Found with seed 1/)
   })
 
   it.for<[string, (sim: Sim) => unknown]>([

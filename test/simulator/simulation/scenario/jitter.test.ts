@@ -37,7 +37,9 @@ test('two sockets overtake each other without faults, and the seed repeats that'
 test('check() lets the sockets of programs overtake each other', { tags: 'slow' }, () => {
   const nodes = { store: inlineProgram(twoSockets.store), app: inlineProgram(twoSockets.app) }
   const pool = scenario({ title: 'Pool', nodes, until: seconds(1) })
-  expect(() => check(pool, { runs: 2, seed: 1, corpus: false })).toThrow(/jitter.*overtaken/s)
+  expect(() => check(pool, { runs: 2, seed: 1, corpus: false })).toThrow(
+    /overtaken.*a search of other timings/s,
+  )
 })
 
 test('one socket, and a FIFO network, keep their order', async () => {
