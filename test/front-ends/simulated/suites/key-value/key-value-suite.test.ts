@@ -139,9 +139,7 @@ describe('a pass', () => {
         "Off by default: servers that stay down (add 'crash' to tolerates.permanent); clock jumps (add 'clockJump' to tolerates.permanent).",
       ]
     `)
-    expect((await describeRuns('restarts'))[0]).toMatch(
-      /^Not tried: (?!crashes).*\bcas; .*power loss/,
-    )
+    expect((await describeRuns('restarts'))[0]).toMatch(/^Not tried: power loss .* cas; /)
   })
 
   it('counts its rough runs', { tags: 'slow' }, async () => {
