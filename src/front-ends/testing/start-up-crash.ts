@@ -2,7 +2,7 @@
 // is nothing to shrink or to explain in such a failure, so it is reported from the first run alone.
 
 import { CredentialFilter } from '../../platform/credentials/credential-filter.ts'
-import { describeOrigin, formatFound } from '../../platform/runner/reports/ending-text.ts'
+import { describeOrigin } from '../../platform/runner/reports/ending-text.ts'
 import type { RunExecutor } from '../../search/campaign/campaign.ts'
 import { escapeForTerminal } from '../../simulator/data/format.ts'
 import { formatTime, seconds } from '../../simulator/kernel/time.ts'
@@ -46,7 +46,7 @@ export function reportStartUpCrash(run: Run): Error | null {
     ...(output.length > 0
       ? [`Its last output:\n${output.slice(-OUTPUT_LINES_MAX).join('\n')}`]
       : []),
-    formatFound(describeOrigin(plan.seed), {}, 'options'),
+    describeOrigin(plan.seed).text,
   ].join('\n\n')
   const hidden = new CredentialFilter(trace.scenario, run).hideInReport(text)
   const frames = stack.split('\n').filter((line) => line.startsWith('    at '))
