@@ -478,3 +478,26 @@ describe('a schedule of two sessions gives the results of a plain server', () =>
       expect([await update(b, 1), await first]).toEqual(['40P01', 'ok'])
     }))
 })
+
+it('a statement that fails before its Sync has released its locks before another session runs', () =>
+  run(async (sim) => {
+    const [holder, failing, ...waiters] = await Promise.all([1, 2, 3, 4, 5, 6].map(() => open()))
+    const readTime = async (query) => (await query).rows[0].at
+    await holder.query('select pg_advisory_lock(0)')
+    // The server sends the error first, and needs real time to release so many locks.
+    const sql = `do $$ begin
+      perform pg_advisory_xact_lock(key) from generate_series(5000, 0, -1) key; raise 'late'; end $$`
+    const failure = readCode(failing.query({ text: sql, queryMode: 'extended' }))
+    await sim.sleep(ms(50))
+    const resumed = waiters.map((waiter, index) =>
+      readTime(
+        waiter.query(`select pg_advisory_lock(${index + 1}), clock_timestamp()::text as at`),
+      ),
+    )
+    await sim.sleep(ms(50))
+    const at = await readTime(
+      holder.query('select pg_advisory_unlock(0), clock_timestamp()::text as at'),
+    )
+    expect(await failure).toBe('P0001')
+    expect(await Promise.all(resumed)).toEqual(waiters.map(() => at))
+  }))

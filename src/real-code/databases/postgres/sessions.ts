@@ -311,8 +311,15 @@ export class Sessions {
     } catch (error) {
       throw locate(error, session, batch)
     }
+    if (session.isSkipping) this.waitForAbort(session)
     if (batch.holdsCommit) this.delayCommit(session, batch)
     else this.reply(session, batch)
+  }
+
+  /** A backend sends an error before it releases its locks, and then nothing until the next Sync. */
+  private waitForAbort({ pid }: Session): void {
+    const sql = `select 1 from pg_stat_get_activity(${pid}) where wait_event_type is distinct from 'Client'`
+    while (execute(this.control, sql).length > 0);
   }
 
   private delayCommit(session: Session, batch: Batch): void {
