@@ -23,7 +23,12 @@ type Protocol = keyof typeof classProtocols
 const faults = [partitions({ every: ms(300), lastFor: [ms(50), ms(600)] }), lateMessages()]
 
 /** Names what is wrong with a shortened plan and its slice. */
-function checkSlice(protocol: Protocol, plan: Plan, original: Plan): Promise<string[]> {
+function checkSlice(
+  protocol: Protocol,
+  plan: Plan,
+  original: Plan,
+  needsSlice = false,
+): Promise<string[]> {
   let hasBug = true
   const body = (sim: Sim) => classProtocols[protocol](sim, hasBug)
   return withScenario({ faults }, body, (inline) => {
@@ -32,7 +37,7 @@ function checkSlice(protocol: Protocol, plan: Plan, original: Plan): Promise<str
     inline.timerModels.learn(scenario, original)
     const recorded = recordSteps(scenario, plan)
     const slice = recorded && sliceSteps(scenario, recorded, { budget: 200_000, isPrinted: true })
-    if (slice === null) return []
+    if (slice === null) return needsSlice ? ['it has no slice'] : []
     const fired = new Set(recorded.steps.map(toStepKey))
     // A fix may consist in a timer that fires sooner.
     const fails = () =>
@@ -69,14 +74,15 @@ async function checkProtocol(protocol: Protocol, firstSeed: number) {
   const reportOfFix = await run(false, 5)
   if (reportOfFix !== undefined) names.push('the fix fails')
   const alarms: Alarm[] = names.map((name) => ({ name, detail: [report, reportOfFix] }))
-  return { report, original, alarms }
+  return { report, plan, original, alarms }
 }
 
 const protocols = Object.keys(classProtocols) as Protocol[]
 const slow = { tags: 'slow', timeout: 0 } as const
 
 test('the fix of a lease passes its slice', slow, async () => {
-  const { report, alarms } = await checkProtocol('lease', 1)
+  const { report, plan, alarms } = await checkProtocol('lease', 1)
+  expect(plan).not.toHaveProperty('draws')
   expect(alarms).toEqual([])
   expect(report).toContain('suffice for the failure')
 })
@@ -93,7 +99,7 @@ test('the fix of a backoff passes its slice, also of a plan that moves timers', 
     const results = listShrunkPlans(scenario, original, 'no-crash', {})
     return results.find((result) => 'draws' in result.plan).plan
   })
-  expect(await checkSlice('backoff', plan, original)).toEqual([])
+  expect(await checkSlice('backoff', plan, original, true)).toEqual([])
   await simulated({ faults, plan, corpus: false, diagnostics: 'off' }, createBody(false))
 })
 

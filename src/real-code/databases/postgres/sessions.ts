@@ -318,8 +318,11 @@ export class Sessions {
 
   /** A backend sends an error before it releases its locks, and then nothing until the next Sync. */
   private waitForAbort({ pid }: Session): void {
-    const sql = `select 1 from pg_stat_get_activity(${pid}) where wait_event_type is distinct from 'Client'`
-    while (execute(this.control, sql).length > 0);
+    // One command, so that the limit on a command's real time applies.
+    const sql = `do $$ begin
+      while exists (select from pg_stat_get_activity(${pid}) where wait_event_type is distinct from 'Client')
+      loop perform pg_sleep(0.001), pg_stat_clear_snapshot(); end loop; end $$`
+    execute(this.control, sql)
   }
 
   private delayCommit(session: Session, batch: Batch): void {
