@@ -9,7 +9,7 @@ test.each([
   ['expect', (amount) => expect(amount).not.toBe(3)],
   ['assert', (amount) => assert.notStrictEqual(amount, 3)],
 ])('fails with %s', (_, check) =>
-  simulated({ operations }, async (sim) => {
+  simulated({ operations, full: true }, async (sim) => {
     sim.node('echo', (node) => node.onMessage(({ amount }) => amount))
     for (const operation of sim.operations) check(await sim.call('echo', operation))
   }),
