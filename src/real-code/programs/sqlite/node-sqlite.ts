@@ -171,12 +171,18 @@ class DatabaseSync {
 class StatementSync {
   readonly #connection: Connection
   readonly #statement: CompiledStatement
-  readonly #native: NativeObject
+  /** `null` once it is closed, which the statements of Node 26.0 cannot be. */
+  #openNative: NativeObject | null
 
   constructor(connection: Connection, sql: string, args: unknown[]) {
     this.#connection = connection
     this.#statement = connection.compile(sql)
-    this.#native = callNative(connection.native, 'prepare', this.#statement.realSql, ...args)
+    this.#openNative = callNative(connection.native, 'prepare', this.#statement.realSql, ...args)
+  }
+
+  get #native(): NativeObject {
+    if (this.#openNative !== null) return this.#openNative
+    throw createCodedError('ERR_INVALID_STATE', 'statement has been finalized')
   }
 
   static {
@@ -188,7 +194,6 @@ class StatementSync {
     defineMethods(
       StatementSync,
       [
-        'close',
         'columns',
         'setAllowBareNamedParameters',
         'setAllowUnknownNamedParameters',
@@ -199,8 +204,14 @@ class StatementSync {
     )
   }
 
+  close(): void {
+    if ('close' in this.#native) callNative(this.#native, 'close')
+    this.#openNative = null
+  }
+
   [Symbol.dispose](): void {
-    Reflect.get(this.#native, Symbol.dispose).call(this.#native)
+    Object(this.#openNative)[Symbol.dispose]?.()
+    this.#openNative = null
   }
 
   get sourceSQL(): string {
