@@ -118,7 +118,8 @@ describe('installed from a git URL', () => {
 /** Runs test files of this repository, in `root`, and throws with the output if one fails. */
 function expectTestsToPass(node: string, root: string, ...filters: string[]): void {
   const args = ['node_modules/vitest/vitest.mjs', 'run', ...filters]
-  expect(execFileSync(node, args, { cwd: root, encoding: 'utf8' })).toContain('passed')
+  const env = { ...process.env, LIGHTCONE_REFERENCE_NODE: process.execPath }
+  expect(execFileSync(node, args, { cwd: root, env, encoding: 'utf8' })).toContain('passed')
 }
 
 function installWithMajor(major: string): Consumer {

@@ -1,17 +1,16 @@
 import { execFileSync } from 'node:child_process'
 import { readdirSync } from 'node:fs'
-import { ServerResponse } from 'node:http'
 import { resolve } from 'node:path'
 import { expect, it } from 'vitest'
 import { minutes, scenario } from '../../../src/engine.ts'
 import { program } from '../../../src/entries/host.ts'
 import { emptyFolder, runAndGetOutput } from './inline-programs.ts'
 
-const runsOnThisNode = (file: string) =>
-  !file.endsWith('information.node.mjs') || 'writeInformation' in ServerResponse.prototype
+// A program imitates the same release on every host, so an older host is no reference.
+const referenceNode = process.env.LIGHTCONE_REFERENCE_NODE ?? process.execPath
 
 const files = readdirSync('test/real-code/programs', { recursive: true, encoding: 'utf8' }).filter(
-  (file) => file.endsWith('.node.mjs') && runsOnThisNode(file),
+  (file) => file.endsWith('.node.mjs'),
 )
 
 it.each(files)(
@@ -20,7 +19,7 @@ it.each(files)(
   (file) => {
     const path = resolve('test/real-code/programs', file)
     const [args, env, stdin] = [['--port=7'], { GIVEN: 'yes', TZ: 'UTC' }, 'one\r\n\ntwo é']
-    const real = execFileSync(process.execPath, ['--no-warnings', path, ...args], {
+    const real = execFileSync(referenceNode, ['--no-warnings', path, ...args], {
       cwd: emptyFolder(),
       env,
       input: stdin,

@@ -1,16 +1,18 @@
 // A copy of lightningcss's addon stands for an unknown one, so these tests need no compiler.
 // test/product/exhaustive/addons.test.ts covers classes and read-only members.
 
-import { cpSync, globSync } from 'node:fs'
+import { cpSync, globSync, realpathSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { join, resolve } from 'node:path'
+import { dirname, join } from 'node:path'
 import { checkConformance } from 'lightcone/inline'
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
 import { BuiltCommand } from '../../../front-ends/cli/built-command.ts'
 import { createScriptProject } from '../real-sockets/script-project.ts'
 import { runOnce } from '../run-once.ts'
 
-const original = resolve(globSync('node_modules/lightningcss-*/*.node')[0]!)
+// A glob does not follow the links of a checkout that shares its packages.
+const packages = dirname(realpathSync('node_modules/lightningcss'))
+const original = join(packages, globSync('lightningcss-*/*.node', { cwd: packages })[0]!)
 const file = 'node_modules/styles-linux-x64-gnu/index.node'
 const project = new BuiltCommand()
 afterAll(() => project.remove())
