@@ -10,6 +10,7 @@ const servers = ['r1', 'r2', 'r3'].map((host) =>
 )
 const redlock = new Redlock(servers, { retryCount: -1, retryDelay: 100, retryJitter: 50 })
 
+expose({ role: 'waiting' })
 for (let turns = 1; ; turns++) {
   const lock = await redlock.lock('work', 1000)
   note('locks')
