@@ -118,7 +118,9 @@ describe('installed from a git URL', () => {
 /** Runs test files of this repository, in `root`, and throws with the output if one fails. */
 function expectTestsToPass(node: string, root: string, ...filters: string[]): void {
   const args = ['node_modules/vitest/vitest.mjs', 'run', ...filters]
-  const env = { ...process.env, LIGHTCONE_REFERENCE_NODE: process.execPath }
+  // The newest Node stays its own reference, so that a change in it is noticed.
+  const isLowest = node.includes(`node-${lowestNodeVersion}`)
+  const env = { ...process.env, ...(isLowest && { LIGHTCONE_REFERENCE_NODE: process.execPath }) }
   expect(execFileSync(node, args, { cwd: root, env, encoding: 'utf8' })).toContain('passed')
 }
 
