@@ -62,7 +62,7 @@ test('the reference lists every episode', () => {
 test.each(stores)(
   'the example $example fails as shown, and its fix passes the saved failure',
   { tags: 'slow' },
-  ({ blocks, broken, fixed, findingCount, summary }) => {
+  ({ example, blocks, broken, fixed, findingCount, summary }) => {
     const project = new BuiltCommand()
     onTestFinished(() => project.remove())
     const { folder, main } = project
@@ -81,5 +81,6 @@ test.each(stores)(
     const { status, stdout, stderr } = run(fixed, "seeds: 2, diagnostics: 'error', ")
     expect(status, stderr).toBe(0)
     expectExcerpt(stdout, summary)
+    if (example === 'key-value') expect(stdout).not.toContain('had not answered')
   },
 )
