@@ -223,7 +223,7 @@ function lacksLabs(
 
 /** @throws UsageError before any grading, if its results could not be written. */
 function checkOutputFiles(options: GradeCommandOptions): void {
-  const formats = { csv: 'CSV', junit: 'XML', gradescope: 'JSON' } as const
+  const formats = { csv: 'CSV', junit: 'XML', gradescope: 'Gradescope' } as const
   for (const option of ['csv', 'junit', 'gradescope'] as const)
     if (options[option] !== undefined)
       requireOutputFile(options[option], `--${option}`, formats[option])

@@ -18,7 +18,7 @@ const recognizers = {
   CSV: (start: string, path: string) =>
     start.startsWith('"student","points"') ||
     (hasExtension(path, '.csv') && !isCodeOrBinary(start)),
-  JSON: isJson,
+  Gradescope: (_start: string, path: string) => hasScoreOrTests(path),
   checkpoint: (start: string) => start.startsWith('{"format":"lightcone checkpoint"'),
   part: (start: string) => start.startsWith('{"format":"lightcone-part/'),
 } satisfies Record<string, (start: string, path: string) => boolean>
@@ -60,8 +60,10 @@ function hasRootElement(path: string): boolean {
   )
 }
 
-function isJson(_start: string, path: string): boolean {
-  return JSON.parse(readTextFile(path)) !== undefined
+/** Gradescope requires one of the two: "Output format" in its "Autograder Specifications". */
+function hasScoreOrTests(path: string): boolean {
+  const { score, tests } = JSON.parse(readTextFile(path))
+  return typeof score === 'number' || Array.isArray(tests)
 }
 
 function isCodeOrBinary(start: string): boolean {

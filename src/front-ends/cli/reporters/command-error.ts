@@ -33,7 +33,7 @@ export function reportCommandError(
       'The grader failed, so this score is not a grade. Tell your teacher.',
       message,
     ]
-    tryWrite(options.gradescope, 'JSON', formatGradesForGradescope([], messages), message)
+    tryWrite(options.gradescope, 'Gradescope', formatGradesForGradescope([], messages), message)
   }
 }
 

@@ -15,7 +15,7 @@ beforeAll(() => {
 })
 
 describe('an existing file', () => {
-  const formats = ['XML', 'CSV', 'JSON', 'checkpoint', 'part'] as const
+  const formats = ['XML', 'CSV', 'Gradescope', 'checkpoint', 'part'] as const
   const listAccepting = (name: string, content: string | Buffer) => {
     const path = join(command.folder, name)
     writeFileSync(path, content)
@@ -40,7 +40,10 @@ describe('an existing file', () => {
     ['grades.csv', 'student;points\nann;1,5\n', ['CSV']],
     ['data.tsv', 'name\tage\nann\t20\n', []],
     ['names.CSV', 'ann\nben\n', ['CSV']],
-    ['results', '\uFEFF{ "score": 1 }\n', ['JSON']],
+    ['results', '\uFEFF{ "score": 1 }\n', ['Gradescope']],
+    ['results.json', '{ "tests": [{ "score": 1 }] }', ['Gradescope']],
+    ['package.json', '{ "name": "course", "private": true }\n', []],
+    ['students.json', '[{ "name": "ann", "score": 1 }]', []],
     ['source.ts', source, []],
     ['source.csv', source, []],
     ['short.cjs', 'const a = f(1,2);\nconst b = f(3,4);\n', []],
@@ -83,6 +86,16 @@ test.each([
   expect(`${command.read('mine.ts')}`).toBe(source)
   expect([code, err]).toEqual([64, expect.stringMatching(/mine\.ts|misspelt|missing/)])
 })
+
+test.each(['answers', 'missing'])(
+  'grade %s --gradescope leaves other JSON as it is',
+  async (folder) => {
+    const students = '{ "students": ["ann"] }'
+    command.write('class.json', students)
+    const { code } = await command.run(['grade', folder, '--gradescope', 'class.json'])
+    expect([code, `${command.read('class.json')}`]).toEqual([64, students])
+  },
+)
 
 test('a checkpoint is kept once another search replaces it', { tags: 'slow' }, async () => {
   const save = (...args: string[]) =>
