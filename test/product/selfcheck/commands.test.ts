@@ -62,8 +62,8 @@ describe('the command line', { tags: 'slow' }, () => {
     }
   }
 
-  test.for(listCaseSeeds(30))('runs the scenario of seed %i as a test does', async (caseSeed) => {
-    const specification = (await drawCase(scenarioCases, caseSeed)).value
+  /** Compares `run` with a test on the bug and the fix, and returns the command's exit code. */
+  async function compareRuns(specification: Specification) {
     const { code, listLines } = await runCommand(
       ['run', '--seeds', `${seeds.length}`, '--no-corpus'],
       specification,
@@ -74,15 +74,18 @@ describe('the command line', { tags: 'slow' }, () => {
       const { batch } = runCampaign(scenario, { seeds, firstGuidedRun: 1 })
       const summary = listLines(version).find(({ type }) => type === 'scenario')
       // A test is undecided if none of its runs, which include the searches, has a declared fault.
-      const missesRareLoss =
-        specification.faults.includes('rareLoss') &&
+      const missesFaults =
+        (scenario.faults.length > 0 || specification.faults.includes('rareLoss')) &&
         !seeds.some((seed) => hasFault(simulate(scenario, { seed })))
-      const verdictOfPass = missesRareLoss ? expect.toBeOneOf(['passed', 'undecided']) : 'passed'
+      const verdictOfPass = missesFaults ? expect.toBeOneOf(['passed', 'undecided']) : 'passed'
       expect(summary, hint).toMatchObject({
         seeds: batch.seeds,
         passed: batch.passed,
         verdict: batch.failed === 0 ? verdictOfPass : 'failed',
       })
+      if (summary.verdict === 'undecided')
+        for (const { level, message } of summary.diagnostics)
+          if (level === 'error') expect(message, hint).toContain('injected any fault')
       // Threads finish the batch of a failing search, whereas a test stops within it.
       if (batch.failed === 0)
         expect(summary, hint).toMatchObject({ guidedRuns: batch.guidedRuns, hash: batch.hash })
@@ -94,6 +97,21 @@ describe('the command line', { tags: 'slow' }, () => {
             simulate(scenario, { seed }).hash,
           ])
     }
+    return code
+  }
+
+  test.for(listCaseSeeds(30))('runs the scenario of seed %i as a test does', async (caseSeed) => {
+    await compareRuns((await drawCase(scenarioCases, caseSeed)).value)
+  })
+
+  test('is undecided if no declared fault takes effect', async () => {
+    const code = await compareRuns({
+      protocol: 'archive',
+      depth: 1,
+      faults: ['conditionalCrash'],
+      features: ['writeBack'],
+    })
+    expect(code).toBe(exitCodes.undecided)
   })
 
   test.for(listCaseSeeds(30))(
