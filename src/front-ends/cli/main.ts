@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { fstatSync, writeSync } from 'node:fs'
+import { writeSync } from 'node:fs'
 import Module from 'node:module'
 import { createRejectionError, UsageError } from '../../simulator/kernel/errors.ts'
 import { createRuntimeError, isOldNode } from '../../simulator/kernel/runtimes.ts'
@@ -79,7 +79,8 @@ function reportWriteErrors(): void {
   let hasFailed = false
   for (const stream of [process.stdout, process.stderr]) {
     // For a file, Node ignores a short write, which is all that a disk reports as it becomes full.
-    if (fstatSync(stream.fd).isFile())
+    // Ask Node what kind of stream it made, since `fstat` can fail for a standard handle on Windows.
+    if (Object(stream)._type === 'fs')
       stream._write = (chunk: Buffer, _, done) => {
         try {
           for (let offset = 0; offset < chunk.length;) offset += write(stream.fd, chunk, offset)
