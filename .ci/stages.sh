@@ -16,9 +16,10 @@ count_tests() {
     const [folder] = process.argv.slice(1)
     const reports = fs.readdirSync(folder).map((name) => JSON.parse(fs.readFileSync(`${folder}/${name}`, "utf8")))
     const sum = (count) => reports.reduce((all, report) => all + count(report), 0)
-    const unread = (file) => file.status === "failed" && file.assertionResults.length === 0
+    const failsOutsideTests = (file) =>
+      file.status === "failed" && file.assertionResults.every((test) => test.status !== "failed")
     const passed = sum((report) => report.numPassedTests)
-    const failed = sum((report) => report.numFailedTests + report.testResults.filter(unread).length)
+    const failed = sum((report) => report.numFailedTests + report.testResults.filter(failsOutsideTests).length)
     console.log(`${passed} ${failed}`)
   ' "$reports"
 }

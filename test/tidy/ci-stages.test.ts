@@ -18,6 +18,10 @@ const script = `
     echo '{ "numPassedTests": 0, "numFailedTests": 1, "testResults": [
       { "name": "sum.test.ts", "assertionResults": ['"$test"'] }] }' >"$reports/1.json"
   }
+  hook() {
+    echo '{ "numPassedTests": 1, "numFailedTests": 0, "testResults": [
+      { "status": "failed", "assertionResults": [{ "status": "passed" }] }] }' >"$reports/1.json"
+  }
   interrupted() { kill -INT $$; }
   editing() { step echo 'ran editing'; step touch edited; }
   run_stages "$@"`
@@ -59,6 +63,11 @@ describe('the stages of .ci/run', { tags: ['posix', 'slow'] }, () => {
   it('fail if a report has a failed test, whatever the exit codes, and name it', () => {
     const { status, summary } = run(['silent'])
     expect([status, summary[1]]).toEqual([1, '  sum.test.ts > adds: 1 is not 2'])
+  })
+
+  it('count a file that fails after its tests have passed', () => {
+    const { status, summary } = run(['hook'])
+    expect([status, summary.at(-1)]).toEqual([1, '1 passed, 1 failed'])
   })
 
   it('are listed as unfinished after an interruption', () => {
