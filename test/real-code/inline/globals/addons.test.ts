@@ -15,7 +15,8 @@ const packages = dirname(realpathSync('node_modules/lightningcss'))
 const original = join(packages, globSync('lightningcss-*/*.node', { cwd: packages })[0]!)
 const file = 'node_modules/styles-linux-x64-gnu/index.node'
 const project = new BuiltCommand()
-afterAll(() => project.remove())
+// Windows cannot delete an addon that is loaded.
+if (process.platform !== 'win32') afterAll(() => project.remove())
 cpSync(original, join(project.folder, file))
 
 const require = createRequire(import.meta.url)
