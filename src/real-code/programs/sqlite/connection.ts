@@ -94,7 +94,7 @@ export class Connection {
   private readonly real: EngineConnection
   private readonly pragmas: VirtualPragmas
   /** Unfinished iterators hold locks, which the garbage collector must not release. */
-  private readonly iterators = new Set<NativeObject>()
+  private readonly iterators = new Map<NativeObject, Statement>()
   /** The absolute path by which it was opened. */
   private readonly path: string
   private readonly pureCallFinder: PureCallFinder
@@ -169,17 +169,18 @@ export class Connection {
   /** Wraps the engine's iterator. A statement with RETURNING commits when that ends. */
   iterate(statement: Statement, parameters: readonly unknown[], start: () => NativeObject): object {
     const iterator = this.execute(statement, parameters, start)
-    this.iterators.add(iterator)
-    const advance = (method: string) => {
-      const result = this.step(statement, () => callNative(iterator, method))
-      if (result.done) this.iterators.delete(iterator)
-      return result
-    }
+    this.iterators.set(iterator, statement)
     const iteratorPrototype = Object.getPrototypeOf(Object.getPrototypeOf([].values()))
     return Object.assign(Object.create(iteratorPrototype), {
-      next: () => advance('next'),
-      return: () => advance('return'),
+      next: () => this.advance(statement, iterator, 'next'),
+      return: () => this.advance(statement, iterator, 'return'),
     })
+  }
+
+  /** Ends the unfinished iterators of a statement that is about to be closed. */
+  endIterators(statement: Statement): void {
+    for (const [iterator, source] of this.iterators)
+      if (this.isOpen && source === statement) this.advance(statement, iterator, 'return')
   }
 
   close(): void {
@@ -194,12 +195,18 @@ export class Connection {
   /** Closes the connection of a process that has ended, without a change to the simulated disk. */
   discard(): void {
     try {
-      for (const iterator of this.iterators) callNative(iterator, 'return')
+      for (const iterator of this.iterators.keys()) callNative(iterator, 'return')
       this.real.close()
     } catch {
       // A timeout has terminated the program inside a statement, so the engine is still busy.
     }
     this.release()
+  }
+
+  private advance(statement: Statement, iterator: NativeObject, method: string): unknown {
+    const result = this.step(statement, () => callNative(iterator, method))
+    if (result.done) this.iterators.delete(iterator)
+    return result
   }
 
   private release(): void {

@@ -205,11 +205,13 @@ class StatementSync {
   }
 
   close(): void {
+    this.#connection.endIterators(this.#statement)
     if ('close' in this.#native) callNative(this.#native, 'close')
     this.#openNative = null
   }
 
   [Symbol.dispose](): void {
+    this.#connection.endIterators(this.#statement)
     Object(this.#openNative)[Symbol.dispose]?.()
     this.#openNative = null
   }

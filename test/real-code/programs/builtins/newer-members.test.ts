@@ -79,3 +79,23 @@ it('Database of node:sqlite is DatabaseSync', () => {
     console.log(Database === DatabaseSync, new Database('a').prepare('select 1') instanceof Statement)`
   expect(run(code)).toEqual(['true true'])
 })
+
+it.for(['statement.close()', 'statement[Symbol.dispose]()'])(
+  '%s ends an unfinished iterator, which releases its lock and saves its commit',
+  (ending) => {
+    const code = `const { Database } = require('node:sqlite')
+      const [db, other] = [new Database('a'), new Database('a')]
+      db.exec('create table t (n); insert into t values (1), (2)')
+      function abandon(sql) {
+        const statement = db.prepare(sql)
+        statement.iterate().next()
+        ${ending}
+      }
+      abandon('select n from t')
+      other.exec('delete from t where n = 1')
+      abandon('insert into t values (3), (4) returning n')
+      require('fs').copyFileSync('a', 'b')
+      console.log(new Database('b').prepare('select group_concat(n) as list from t').get().list)`
+    expect(run(code)).toEqual(['2,3,4'])
+  },
+)
