@@ -123,7 +123,10 @@ const ownInterfaces = {
     other.exec('create table u (n primary key)')
     log(other.applyChangeset(session.changeset()), other.location() === process.cwd() + '/a b.db')
     other.close()
-    log(value(new Database('a b.db'), 'select n from u'))`,
+    log(value(new Database('a b.db'), 'select n from u'))
+    const image = db.serialize()
+    db.prepare('insert into t values (1), (2) returning n').iterate().next()
+    db.deserialize(image)`,
 }
 
 describe.each(drivers)('%s', (driver) => {

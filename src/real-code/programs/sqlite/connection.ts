@@ -177,10 +177,14 @@ export class Connection {
     })
   }
 
-  /** Ends the unfinished iterators of a statement that is about to be closed. */
-  endIterators(statement: Statement): void {
-    for (const [iterator, source] of this.iterators)
-      if (this.isOpen && source === statement) this.advance(statement, iterator, 'return')
+  /**
+   * Ends unfinished iterators before the engine finalizes their statements, which may commit.
+   * @param only the one statement that it finalizes, if not all
+   */
+  endIterators(only?: Statement): void {
+    for (const [iterator, statement] of this.iterators)
+      if (this.isOpen && (only ?? statement) === statement)
+        this.advance(statement, iterator, 'return')
   }
 
   close(): void {

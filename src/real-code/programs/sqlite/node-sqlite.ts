@@ -84,7 +84,7 @@ class DatabaseSync {
   static {
     defineMethods(
       DatabaseSync,
-      ['function', 'aggregate', 'createSession', 'enableDefensive', 'serialize', 'deserialize'],
+      ['function', 'aggregate', 'createSession', 'enableDefensive', 'serialize'],
       (database, name, args) => callNative(database.#connection.native, name, ...args),
     )
   }
@@ -122,6 +122,7 @@ class DatabaseSync {
   }
 
   close(): void {
+    this.#connection.endIterators()
     this.#connection.close()
   }
 
@@ -135,6 +136,11 @@ class DatabaseSync {
 
   exec(sql: unknown): void {
     this.#connection.executeScript(requireString('sql', sql))
+  }
+
+  deserialize(...args: unknown[]): unknown {
+    this.#connection.endIterators()
+    return callNative(this.#connection.native, 'deserialize', ...args)
   }
 
   location(...args: unknown[]): unknown {

@@ -80,14 +80,14 @@ it('Database of node:sqlite is DatabaseSync', () => {
   expect(run(code)).toEqual(['true true'])
 })
 
-it.for(['statement.close()', 'statement[Symbol.dispose]()'])(
+it.for(['statement.close()', 'statement[Symbol.dispose]()', 'db.close()'])(
   '%s ends an unfinished iterator, which releases its lock and saves its commit',
   (ending) => {
     const code = `const { Database } = require('node:sqlite')
-      const [db, other] = [new Database('a'), new Database('a')]
-      db.exec('create table t (n); insert into t values (1), (2)')
+      const other = new Database('a')
+      other.exec('create table t (n); insert into t values (1), (2)')
       function abandon(sql) {
-        const statement = db.prepare(sql)
+        const db = new Database('a'), statement = db.prepare(sql)
         statement.iterate().next()
         ${ending}
       }
