@@ -57,11 +57,13 @@ describe('an output file', { tags: ['slow', 'posix'] }, () => {
     ['r.html', 'run clock.mjs --report r.html'],
     ['r.jsonl', 'replay clock.mjs --seed 1 --export r.jsonl'],
   ])('such as %s is unchanged after a failed write', (path, args) => {
-    command.write(path, 'earlier')
+    runShell(`lightcone ${args}`)
+    const earlier = `${command.read(path)} earlier`
+    command.write(path, earlier)
     const { status, stderr } = runShell(`ulimit -f 0; lightcone ${args}`)
     expect(stderr).toMatch(/^Expected to save .*the previous file is unchanged.*\n$/)
     expect(status).toBe(64)
-    expect(String(command.read(path))).toBe('earlier')
+    expect(String(command.read(path))).toBe(earlier)
     expect(readdirSync(command.folder).toSorted()).toEqual(['clock.mjs', path])
   })
 

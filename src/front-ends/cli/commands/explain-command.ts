@@ -51,7 +51,7 @@ import { wrapIndented } from '../output/columns.ts'
 import { console } from '../output/console.ts'
 import { describeShrunkSeed } from '../output/explained-run.ts'
 import { ProgressLine } from '../output/progress-line.ts'
-import { requireReportName, writePage } from '../pages/html-report.ts'
+import { requireReportFile, writePage } from '../pages/html-report.ts'
 
 interface ExplainCommandOptions extends RunSelectionOptions, ExportOptions {
   readonly property?: string
@@ -92,7 +92,7 @@ async function explain(
   // A debugging session leaves the saved failures as they are.
   const corpus = step === undefined && options.corpus
   muteBreakpoints()
-  requireReportName(options.report)
+  requireReportFile(options.report)
   const exportTo = parseExportTarget(options)
   const selected = await selectRun(name, args, options)
   const { scenario, file, seed, failure: given, planned, stall } = selected

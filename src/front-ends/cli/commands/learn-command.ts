@@ -36,7 +36,7 @@ import { console } from '../output/console.ts'
 import { formatContents } from '../output/lesson-text.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { formatChapter, writeChapterPage } from '../pages/chapter-page.ts'
-import { requireReportName } from '../pages/html-report.ts'
+import { requireReportFile } from '../pages/html-report.ts'
 import { type LessonOptions, LessonSession } from './lesson-session.ts'
 
 interface LearnCommandOptions extends LessonOptions {
@@ -80,7 +80,7 @@ export async function learnCommand(
   const named = name === undefined ? null : findExercise(course, name)
   if (options.part !== undefined && named?.isLab !== true)
     throw new UsageError('Expected --part to follow the name of a lab: learn labs/raft --part A.')
-  requireReportName(options.report)
+  requireReportFile(options.report)
   const sandboxes = new SandboxPool({
     jobs: parseJobs(options.jobs),
     reuse: options.check === true,

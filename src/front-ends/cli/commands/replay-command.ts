@@ -37,7 +37,7 @@ import {
   formatRunSummary,
 } from '../output/explained-run.ts'
 import { ProgressLine } from '../output/progress-line.ts'
-import { requireReportName, writeReport } from '../pages/html-report.ts'
+import { requireReportFile, writeReport } from '../pages/html-report.ts'
 import type { WhatIfOptions } from './what-if-command.ts'
 
 interface ReplayCommandOptions extends RunSelectionOptions, WhatIfOptions, ExportOptions {
@@ -118,7 +118,7 @@ async function replay(
   const until = options.until === undefined ? null : parseBreakpoint(options.until)
   const exportTo = parseExportTarget(options)
   const { report } = options
-  requireReportName(report)
+  requireReportFile(report)
   // Its parser of faults is in a large chunk, which a plain replay does not need.
   const whatIf = hasWhatIf(options) ? await import('./what-if-command.ts') : null
   const change = whatIf?.parseWhatIf(options)

@@ -34,7 +34,7 @@ import {
   exitCodes,
   exitCodesByVerdict,
 } from '../exit-codes.ts'
-import { requireOutputPath } from '../options/export-target.ts'
+import { requireExportFile } from '../options/export-target.ts'
 import { parseOptionalJobs } from '../options/jobs.ts'
 import { parseSeeds } from '../options/seeds.ts'
 import {
@@ -46,7 +46,7 @@ import { formatColumns } from '../output/columns.ts'
 import { console, writeJsonLine } from '../output/console.ts'
 import { formatAverages, summarizeMetrics } from '../output/metrics-report.ts'
 import { ProgressLine } from '../output/progress-line.ts'
-import { formatReportLink, requireReportName } from '../pages/html-report.ts'
+import { formatReportLink, requireWritableReport } from '../pages/html-report.ts'
 import { createSweepCharts, STATISTICS, type SweepPoint } from '../pages/sweep-charts.ts'
 import { renderSweepHtml } from '../pages/sweep-page.ts'
 
@@ -76,13 +76,12 @@ export async function sweepCommand(name: string, options: SweepCommandOptions): 
     STATISTICS,
     `--figure to be one of ${STATISTICS.join(', ')}`,
   )
-  requireReportName(options.report)
+  requireWritableReport(options.report)
   if (options.export !== undefined && !options.export.endsWith('.svg'))
     throw new UsageError(
       `Expected --export to name an SVG file, such as sweep.svg, got '${options.export}'; --json prints the figures.`,
     )
-  if (options.export !== undefined) requireOutputPath(options.export, '--export')
-  if (options.report !== undefined) requireOutputPath(options.report, '--report')
+  if (options.export !== undefined) requireExportFile(options.export)
   const loaded = await loadSingleScenario(name)
   const sweepParameters = parseSweepParameters(loaded, options.vary)
   const variants = cartesianProduct(sweepParameters).map((parameters) => ({

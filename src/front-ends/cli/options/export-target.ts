@@ -2,6 +2,7 @@ import { dirname } from 'node:path'
 import { isFolder } from '../../../platform/corpus/project.ts'
 import { type ExportTarget, formats } from '../../../platform/runner/reports/export-file.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
+import { requireReplaceable } from './output-file.ts'
 
 export interface ExportOptions {
   readonly export?: string
@@ -31,19 +32,20 @@ export function parseExportTarget({ export: path, format }: ExportOptions): Expo
         : `Expected --format to be one of ${names.join(', ')}, got '${format}'.`,
     )
   }
-  requireOutputPath(path, '--export')
+  requireExportFile(path)
   return { path, format: found, isInferred: format === undefined }
 }
 
 /**
- * Validates an output path before long-running work starts.
- * @throws UsageError if it is a directory or its parent does not exist.
+ * Validates the path of `--export`, which may be a device, before long-running work starts.
+ * @throws UsageError if it is a directory or another kind of file, or its parent does not exist.
  */
-export function requireOutputPath(path: string, option: string): void {
+export function requireExportFile(path: string): void {
   if (isFolder(path))
-    throw new UsageError(`Expected ${option} to name a file, got the folder '${path}'.`)
+    throw new UsageError(`Expected --export to name a file, got the folder '${path}'.`)
   if (!isFolder(dirname(path)))
     throw new UsageError(
-      `Expected ${option} to name a file in a folder that exists, got '${path}'; make the folder '${dirname(path)}' first.`,
+      `Expected --export to name a file in a folder that exists, got '${path}'; make the folder '${dirname(path)}' first.`,
     )
+  requireReplaceable(path, '--export', 'export')
 }

@@ -11,6 +11,20 @@ const PREFIX_BYTES = 1 << 16
 
 const startOfCodeOrMarkup = /^(import .*['"{]|export (default|const|function) |\/[/*]|\{|<[?!])/
 
+/** How the formats of `--export` begin. One may replace another. */
+const exportStarts = [
+  /^\{"index":\d+,"at":/,
+  /^\(\?<event>/,
+  /^\{"displayTimeUnit":"ms","traceEvents":/,
+  /^sequenceDiagram\s+participant p0 as /,
+  /^<svg [^>]*(class="lightcone-charts"|aria-label="Space-time diagram of )/,
+  /^\{:type .*, :client /,
+]
+
+/** A run's page names its generator, and a page of charts has this security policy. */
+const reportMarker =
+  /content="(lightcone \d|default-src 'none'; style-src 'unsafe-inline'; img-src data:")/
+
 /** XML and CSV that do not begin like lightcone's own need their extension. */
 const recognizers = {
   XML: (start: string, path: string) =>
@@ -21,6 +35,8 @@ const recognizers = {
   Gradescope: (_start: string, path: string) => hasScoreOrTests(path),
   checkpoint: (start: string) => start.startsWith('{"format":"lightcone checkpoint"'),
   part: (start: string) => start.startsWith('{"format":"lightcone-part/'),
+  export: (start: string) => exportStarts.some((pattern) => pattern.test(start)),
+  report: (start: string) => reportMarker.test(start),
 } satisfies Record<string, (start: string, path: string) => boolean>
 
 export type OutputFormat = keyof typeof recognizers
@@ -31,6 +47,11 @@ export type OutputFormat = keyof typeof recognizers
  */
 export function requireOutputFile(path: string, option: string, format: OutputFormat): void {
   requireWritable(path, option)
+  requireReplaceable(path, option, format)
+}
+
+/** @throws UsageError if the path holds a non-empty file of another format. */
+export function requireReplaceable(path: string, option: string, format: OutputFormat): void {
   if (isFile(path) && !isReplaceable(path, format))
     throw new UsageError(
       `Expected ${option} to write a new file or replace an earlier ${format} file, but '${path}' holds something else. Name another file, or delete that one first.`,

@@ -5,6 +5,7 @@ import { runInWorker } from '../../../platform/runner/threads/thread-task.ts'
 import type { ReportResult, ReportTask } from '../../../platform/runner/workers/report-worker.ts'
 import { UsageError } from '../../../simulator/kernel/errors.ts'
 import type { Scenario } from '../../../simulator/simulation/scenario/scenario.ts'
+import { requireReplaceable } from '../options/output-file.ts'
 
 export interface ReportOptions {
   readonly scenario: Pick<Scenario, 'nodes'>
@@ -23,7 +24,6 @@ export async function writePage(
   target: string,
   { scenario, stall }: ReportOptions,
 ): Promise<string> {
-  requireReportName(target)
   const problem = await runInWorker<ReportTask, never, ReportResult>(
     'report-worker',
     { ...task, target: resolve(target) },
@@ -37,12 +37,14 @@ export function describeWrittenReport(target: string, problem: ReportResult): st
   return problem === null ? written : `${written}\n${problem} It shows the recording only.`
 }
 
-/** @throws UsageError unless it is the name of an HTML file. */
-export function requireReportName(target: string | undefined): void {
-  if (target !== undefined && !/\.html?$/i.test(target))
+/** @throws UsageError unless it names a new HTML file or an earlier report. */
+export function requireReportFile(target: string | undefined): void {
+  if (target === undefined) return
+  if (!/\.html?$/i.test(target))
     throw new UsageError(
       `Expected --report to name an HTML file, such as run.html, got '${target}'.`,
     )
+  requireReplaceable(target, '--report', 'report')
 }
 
 /**
@@ -50,7 +52,7 @@ export function requireReportName(target: string | undefined): void {
  * @throws UsageError if `target` is not a writable HTML file.
  */
 export function requireWritableReport(target: string | undefined): void {
-  requireReportName(target)
+  requireReportFile(target)
   if (target !== undefined) requireWritable(target, '--report')
 }
 

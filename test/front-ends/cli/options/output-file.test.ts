@@ -2,6 +2,8 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { requireOutputFile } from '../../../../src/front-ends/cli/options/output-file.ts'
+import { renderSweepHtml } from '../../../../src/front-ends/cli/pages/sweep-page.ts'
+import { renderChartsSvg } from '../../../../src/simulator/metrics/chart.ts'
 import { BuiltCommand } from '../built-command.ts'
 
 const source = readFileSync('test/released/election.ts', 'utf8')
@@ -15,7 +17,7 @@ beforeAll(() => {
 })
 
 describe('an existing file', () => {
-  const formats = ['XML', 'CSV', 'Gradescope', 'checkpoint', 'part'] as const
+  const formats = ['XML', 'CSV', 'Gradescope', 'checkpoint', 'part', 'export', 'report'] as const
   const listAccepting = (name: string, content: string | Buffer) => {
     const path = join(command.folder, name)
     writeFileSync(path, content)
@@ -53,6 +55,14 @@ describe('an existing file', () => {
     ['dates.csv', 'export date,points\n', ['CSV']],
     ['layout.ejs', '<html><%= body %></html>\n', []],
     ['page.html', '<!DOCTYPE html>\n<html></html>\n', []],
+    ['site.html', '<meta name="generator" content="lightcone learn --site, 0.11.0">', []],
+    ['run.html', '<meta name="generator" content="lightcone 0.1.0">', ['report']],
+    ['sweep.html', renderSweepHtml('No charts', [], ''), ['report']],
+    ['charts.svg', renderChartsSvg([]), ['export']],
+    ['crlf.mmd', 'sequenceDiagram\r\n  participant p0 as n1\r\n', ['export']],
+    ['design.mmd', 'sequenceDiagram\n  participant Ann\n', []],
+    ['history.edn', '{:type :invoke, :f :read, :value nil, :process 0}\n', []],
+    ['history.jsonl', '{"index":0,"type":"invoke","f":"read"}\n', []],
     ['database.csv', 'SQLite format 3\0', []],
   ])('%s is replaced only by its own format', (name, content, expected) => {
     expect(listAccepting(name, content)).toEqual(expected)
@@ -76,6 +86,7 @@ test.each([
   'merge missing.jsonl --reporter junit --output-file',
   'run election.ts --seeds 2 --shard 1/2 --part',
   'run election.ts --for 1s --ledger',
+  'run election.ts --seeds 2 --format jsonl --export',
   'grade answers --csv',
   'grade answers --junit',
   'grade missing --junit',
@@ -87,15 +98,28 @@ test.each([
   expect([code, err]).toEqual([64, expect.stringMatching(/mine\.ts|misspelt|missing/)])
 })
 
-test.each(['answers', 'missing'])(
-  'grade %s --gradescope leaves other JSON as it is',
-  async (folder) => {
-    const students = '{ "students": ["ann"] }'
-    command.write('class.json', students)
-    const { code } = await command.run(['grade', folder, '--gradescope', 'class.json'])
-    expect([code, `${command.read('class.json')}`]).toEqual([64, students])
-  },
-)
+test.each([
+  ['grade answers --gradescope', 'class.json'],
+  ['grade missing --gradescope', 'class.json'],
+  ['replay election.ts --seed 1 --export', 'class.json'],
+  ['explain election.ts --seed 1 --export', 'logo.svg'],
+  ['sweep election.ts --vary size=3 --export', 'logo.svg'],
+  ['sweep election.ts --vary size=3 --report', 'index.html'],
+  ['run election.ts --seeds 2 --report', 'index.html'],
+  ['replay election.ts --seed 1 --report', 'index.html'],
+  ['explain election.ts --seed 1 --report', 'index.html'],
+  ['learn --report', 'index.html'],
+  ['ledger --report', 'index.html'],
+  ['demo --no-open --report', 'index.html'],
+])("%s leaves the user's %s as it is", { tags: 'slow' }, async (line, path) => {
+  const text = { json: '{ "students": ["ann"] }', svg: '<svg/>', html: '<!doctype html>' }[
+    path.split('.')[1]
+  ]
+  command.write(path, text)
+  const { code, err } = await command.run([...line.split(' '), path])
+  expect([code, `${command.read(path)}`]).toEqual([64, text])
+  expect(err).toMatch(/holds something else|'missing'/)
+})
 
 test('a checkpoint is kept once another search replaces it', { tags: 'slow' }, async () => {
   const save = (...args: string[]) =>

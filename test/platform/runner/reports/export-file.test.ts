@@ -64,10 +64,21 @@ describe('run --export', () => {
     expect(JSON.parse((await command.run(args)).out)).toMatchObject({ verdict: 'invalid' })
   })
 
+  it.for(['jsonl', 'log', 'json', 'mmd', 'svg', 'edn'])(
+    'replaces its own .%s file',
+    { tags: 'slow' },
+    async (extension) => {
+      const path = `again.${extension}`
+      const first = await exported(path)
+      command.write(path, `${first}earlier`)
+      expect(await exported(path)).toBe(first)
+    },
+  )
+
   it('rejects a history that Jepsen cannot represent, and leaves the file unchanged', {
     tags: 'slow',
   }, async () => {
-    command.write('kept.edn', 'before')
+    const before = await exported('kept.edn')
     const { code, err } = await command.run([
       'replay',
       'hdfs/files-under-chaos',
@@ -76,7 +87,7 @@ describe('run --export', () => {
       '--export',
       'kept.edn',
     ])
-    expect([code, read('kept.edn')]).toEqual([64, 'before'])
+    expect([code, read('kept.edn')]).toEqual([64, before])
     expect(err).toContain('cannot be exported for Jepsen')
   })
 

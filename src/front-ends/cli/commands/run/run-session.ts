@@ -55,7 +55,7 @@ import {
   formatFailureReport,
   formatStuckSeed,
 } from '../../output/verdict-table.ts'
-import { requireReportName, writeReport } from '../../pages/html-report.ts'
+import { requireReportFile, writeReport } from '../../pages/html-report.ts'
 import { formatAnnotations } from '../../reporters/github-actions.ts'
 import { formatJunit } from '../../reporters/junit.ts'
 import { printJson } from './run-json.ts'
@@ -117,7 +117,7 @@ export class RunSession {
     this.exportTo = parseExportTarget(options)
     this.stall = parseTime(options.stall) / 1000
     this.saver = new FailureSaver(this.stall)
-    requireReportName(options.report)
+    requireReportFile(options.report)
     this.reporters = parseReporters(options)
   }
 
