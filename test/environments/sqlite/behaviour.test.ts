@@ -124,7 +124,8 @@ const ownInterfaces = {
     log(other.applyChangeset(session.changeset()), other.location() === process.cwd() + '/a b.db')
     other.close()
     log(value(new Database('a b.db'), 'select n from u'))
-    const image = db.serialize()
+    const image = db.serialize(), rows = db.prepare('values (1), (2)').iterate()
+    log(rows.next(), attempt(() => db.deserialize('text')), [...rows])
     db.prepare('insert into t values (1), (2) returning n').iterate().next()
     db.deserialize(image)`,
 }

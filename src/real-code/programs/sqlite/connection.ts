@@ -179,11 +179,11 @@ export class Connection {
 
   /**
    * Ends unfinished iterators before the engine finalizes their statements, which may commit.
-   * @param only the one statement that it finalizes, if not all
+   * @param only the one statement that it finalizes; without it, queries are left to the engine
    */
   endIterators(only?: Statement): void {
     for (const [iterator, statement] of this.iterators)
-      if (this.isOpen && (only ?? statement) === statement)
+      if (this.isOpen && (only ? statement === only : !isQuery(statement)))
         this.advance(statement, iterator, 'return')
   }
 
