@@ -12,9 +12,11 @@ import { parseSource, type RuleViolation, type Source } from './syntax.ts'
 const folders = ['src', 'course', 'scenarios', 'test', 'bench'].filter((folder) =>
   existsSync(folder),
 )
+/** Git ignores these. `npm run test:services` builds the last two. */
+const generatedFolder = /node_modules|\.svelte-kit|\.next/
 const paths = folders.flatMap((folder) =>
   readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile() && !entry.parentPath.includes('node_modules'))
+    .filter((entry) => entry.isFile() && !generatedFolder.test(entry.parentPath))
     .map((entry) => `${entry.parentPath}/${entry.name}`.replaceAll('\\', '/')),
 )
 describe('this project', { tags: 'slow' }, () => {
