@@ -187,6 +187,11 @@ export class Connection {
         this.advance(statement, iterator, 'return')
   }
 
+  /** Drops the iterators whose statements the engine has finalized. */
+  forgetIterators(): void {
+    this.iterators.clear()
+  }
+
   close(): void {
     noteUse(currentProcess())
     this.real.close()

@@ -138,9 +138,10 @@ class DatabaseSync {
     this.#connection.executeScript(requireString('sql', sql))
   }
 
-  deserialize(...args: unknown[]): unknown {
+  deserialize(...args: unknown[]): void {
     this.#connection.endIterators()
-    return callNative(this.#connection.native, 'deserialize', ...args)
+    callNative(this.#connection.native, 'deserialize', ...args)
+    this.#connection.forgetIterators()
   }
 
   location(...args: unknown[]): unknown {
