@@ -127,10 +127,11 @@ const ownInterfaces = {
     const image = db.serialize(), rows = db.prepare('values (1), (2)').iterate()
     log(rows.next(), attempt(() => db.deserialize('text')), [...rows])
     db.prepare('insert into t values (1), (2) returning n').iterate().next()
-    const query = db.prepare('values (1), (2)')
-    query.iterate().next()
-    db.deserialize(image)
-    log(attempt(() => query[Symbol.dispose]()))`,
+    for (const dbName of ['absent', 'main']) {
+      const query = db.prepare('values (1), (2)')
+      query.iterate().next()
+      log(attempt(() => db.deserialize(image, { dbName })), attempt(() => query[Symbol.dispose]()))
+    }`,
 }
 
 describe.each(drivers)('%s', (driver) => {

@@ -140,7 +140,13 @@ class DatabaseSync {
 
   deserialize(...args: unknown[]): void {
     this.#connection.endIterators()
-    callNative(this.#connection.native, 'deserialize', ...args)
+    try {
+      callNative(this.#connection.native, 'deserialize', ...args)
+    } catch (error) {
+      // Node finalizes the statements between its check of the arguments and its call of SQLite.
+      if (Object(error).code === 'ERR_SQLITE_ERROR') this.#connection.forgetIterators()
+      throw error
+    }
     this.#connection.forgetIterators()
   }
 
