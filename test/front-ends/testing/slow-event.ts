@@ -8,6 +8,7 @@ import { onTestFinished } from 'vitest'
 /**
  * One line of code that waits while the file `blocked` exists, and throws if it has seen the probe.
  * It polls with `realpathSync.native`, which a node may call without counting as progress.
+ * The loop calls no function of its own, so the notice has the same frames wherever it interrupts.
  */
 export const slowWork = `
   const { native } = process.getBuiltinModule('node:fs').realpathSync
@@ -15,8 +16,10 @@ export const slowWork = `
   let isSeen = false
   Error.prepareStackTrace = (error) => { isSeen ||= error.code !== 'ENOENT' }
   'own match'.match(/(own)/)
-  const isBlocked = () => { isSeen ||= RegExp.$1 !== 'own'; try { return native('blocked') } catch {} }
-  while (isBlocked()) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20)
+  const cell = new Int32Array(new SharedArrayBuffer(4))
+  try { while (native('blocked')) Atomics.wait(cell, 0, 0, 20) } catch (error) {
+    if (error.code !== 'ENOENT') throw error }
+  isSeen ||= RegExp.$1 !== 'own'
   Error.prepareStackTrace = prepareStackTrace
   if (isSeen) throw new Error('The run has seen the probe.')`
   .trim()
