@@ -6,8 +6,11 @@ const announcement = /^lightcone: (?:'.*' fails:|simulating|in '.*', .* is at) .
 
 export function setup(): () => void {
   const { write } = process.stderr
-  process.stderr.write = (chunk, ...rest: unknown[]) =>
-    Reflect.apply(write, process.stderr, [String(chunk).replace(announcement, ''), ...rest])
+  process.stderr.write = (chunk, ...rest: unknown[]) => {
+    // Forwarded output is bytes. The reporter writes strings, which may quote a test's output.
+    const text = typeof chunk === 'string' ? chunk : String(chunk).replace(announcement, '')
+    return Reflect.apply(write, process.stderr, [text, ...rest])
+  }
   return () => {
     process.stderr.write = write
   }
